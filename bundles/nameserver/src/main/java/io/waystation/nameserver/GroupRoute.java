@@ -14,11 +14,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What is known of one group; immutable.
+ * The routing state of one broker group. Immutable.
  *
- * @param term the newest that was heard of. Stays when the last replica is gone, so that a late
- *     call of an old master cannot bring it back
- * @param replicas by node
+ * @param term the highest term seen. It is kept after the last replica has been withdrawn, so that
+ *     a late registration from an old master is rejected
+ * @param replicas the registered replicas by node
  */
 record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> replicas) {
     static final long MASTER_ID = 0;
@@ -43,14 +43,14 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
         return new GroupRoute(group, newest, next);
     }
 
-    GroupRoute at(Term newest) {
+    GroupRoute withTerm(Term newest) {
         return new GroupRoute(group, newest, replicas);
     }
 
     /**
-     * The addresses that clients may use, by broker id. A master of an older term is not among
-     * them: it has lost its place and has not said yet what it is now. Of two replicas with one id
-     * the newer term wins, then the node's name, so that the answer is always the same.
+     * Returns the addresses that clients may use, by broker id. A master of an older term is
+     * omitted: it has been deposed and has not yet published its new role. If two replicas have the
+     * same id, the higher term wins, then the node name, so that the result is deterministic.
      */
     NavigableMap<Long, String> addresses() {
         NavigableMap<Long, BrokerRoute> chosen = new TreeMap<>();
@@ -62,7 +62,10 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
         return addresses;
     }
 
-    /** The C++ client reads broker ids as signed 32-bit numbers. */
+    /**
+     * Maps a broker id to the range of a signed 32-bit integer, which is how the C++ client reads
+     * it.
+     */
     private static long idForClients(long brokerId) {
         return brokerId == MASTER_ID ? MASTER_ID : 1 + (brokerId - 1) % Integer.MAX_VALUE;
     }
@@ -71,32 +74,40 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
         return reachable().stream().anyMatch(route -> route.brokerId() == MASTER_ID);
     }
 
-    /** Whether clients can be sent there at all. */
+    /** Returns whether the group has a replica that clients can use. */
     boolean isLive() {
         return !reachable().isEmpty();
     }
 
-    /** All but masters of an older term. */
+    /** Returns all replicas except masters of an older term. */
     List<BrokerRoute> reachable() {
         return replicas.values().stream().filter(route -> !isDeposed(route)).toList();
     }
 
-    /** The replica whose word counts for what all of them share; only of a live group. */
-    BrokerRoute spokesman() {
+    /**
+     * Returns the replica with the highest term, which supplies the attributes common to the group.
+     * The group must be live.
+     */
+    BrokerRoute representative() {
         return replicas.values().stream().reduce(GroupRoute::newer).orElseThrow();
     }
 
-    /** Where its master stands; without one, where its spokesman does. Only of a live group. */
+    /**
+     * Returns the zone of the master or, without a master, of the {@link #representative}. The
+     * group must be live.
+     */
     String zone() {
         return replicas.values().stream()
                 .filter(route -> route.brokerId() == MASTER_ID && !isDeposed(route))
                 .findFirst()
-                .orElseGet(this::spokesman)
+                .orElseGet(this::representative)
                 .zone();
     }
 
     /**
-     * @param zone {@linkplain ClientZones#canonical canonical}
+     * Returns whether the group is in the given zone.
+     *
+     * @param zone a {@linkplain ClientZones#canonical canonical} zone name
      */
     boolean isIn(String zone) {
         return ClientZones.canonical(zone()).equals(zone);

@@ -30,21 +30,25 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Starts the Hazelcast member of a name server: real members that find each other by TCP/IP alone,
- * closed to everything but our own bytes, with small pools, since all it carries is a few routes.
+ * Starts the Hazelcast member of a name server. Members are full (not lite) members and discover
+ * each other only by TCP/IP. Java deserialization is restricted to an allowlist, and the thread
+ * pools are small because the cluster carries only routes.
  */
 final class HazelcastMember {
     static final String ROUTES = "routes";
     static final String NODE_ATTRIBUTE = "node";
 
     /**
-     * So long do members that start together look for one that was there before. Those that miss
-     * each other meet two seconds later.
+     * How long a starting member searches for an existing cluster. Members that start together and
+     * miss each other merge two seconds later.
      */
-    private static final int SEARCH_S = 2;
+    private static final int JOIN_TIMEOUT_S = 2;
 
-    /** Noticed by the socket when a process ends; this is for machines that hang or are cut off. */
-    private static final int SILENCE_MAX_S = 5;
+    /**
+     * The heartbeat timeout, which detects hung or partitioned machines. A process exit is detected
+     * earlier, when its socket closes.
+     */
+    private static final int HEARTBEAT_TIMEOUT_S = 5;
 
     private static final Map<String, String> PROPERTIES =
             Map.ofEntries(
@@ -56,7 +60,7 @@ final class HazelcastMember {
                     // local.
                     Map.entry("hazelcast.socket.client.bind", "false"),
                     Map.entry("hazelcast.heartbeat.interval.seconds", "1"),
-                    Map.entry("hazelcast.max.no.heartbeat.seconds", "" + SILENCE_MAX_S),
+                    Map.entry("hazelcast.max.no.heartbeat.seconds", "" + HEARTBEAT_TIMEOUT_S),
                     Map.entry("hazelcast.merge.first.run.delay.seconds", "2"),
                     Map.entry("hazelcast.merge.next.run.delay.seconds", "2"),
                     Map.entry("hazelcast.wait.seconds.before.join", "0"),
@@ -67,7 +71,7 @@ final class HazelcastMember {
                     Map.entry("hazelcast.io.thread.count", "1"),
                     Map.entry("hazelcast.event.thread.count", "1"));
 
-    private static final String[] OF_EXCEPTIONS =
+    private static final String[] EXCEPTION_CLASSES =
             Stream.of(
                             Throwable.class,
                             Exception.class,
@@ -92,24 +96,25 @@ final class HazelcastMember {
 
     private HazelcastMember() {}
 
-    /** Starts it; blocks until it has joined, or is the first. */
+    /** Starts a member, and blocks until it has joined a cluster or formed a new one. */
     static HazelcastInstance start(MemberOptions options) {
         Config config = new Config();
         config.setClusterName("waystation-" + options.cluster());
         PROPERTIES.forEach(config::setProperty);
-        // Unlike the list of interfaces, this accepts host names and the wildcard address.
+        // Unlike Hazelcast's interface list, this property accepts host names and the wildcard
+        // address.
         config.setProperty("hazelcast.local.localAddress", options.bindHost());
         config.getJetConfig().setEnabled(false);
         config.getMetricsConfig().setEnabled(false);
         config.getIntegrityCheckerConfig().setEnabled(false);
         config.getMemberAttributeConfig().setAttribute(NODE_ATTRIBUTE, options.node().value());
-        network(config.getNetworkConfig(), options);
-        closeSerialization(config.getSerializationConfig());
+        configureNetwork(config.getNetworkConfig(), options);
+        restrictSerialization(config.getSerializationConfig());
         String name = options.node().value() + "-" + UUID.randomUUID();
         return HazelcastInstanceFactory.newHazelcastInstance(config, name, new Context(options));
     }
 
-    private static void network(NetworkConfig network, MemberOptions options) {
+    private static void configureNetwork(NetworkConfig network, MemberOptions options) {
         network.setPort(options.port()).setPortAutoIncrement(false);
         network.setPublicAddress(options.publicAddress());
         JoinConfig join = network.getJoin();
@@ -118,7 +123,7 @@ final class HazelcastMember {
         join.getTcpIpConfig()
                 .setEnabled(true)
                 .setMembers(options.members().get())
-                .setConnectionTimeoutSeconds(SEARCH_S);
+                .setConnectionTimeoutSeconds(JOIN_TIMEOUT_S);
         if (!options.secret().isEmpty()) {
             network.setSocketInterceptorConfig(
                     new SocketInterceptorConfig()
@@ -128,24 +133,26 @@ final class HazelcastMember {
     }
 
     /**
-     * We send bytes; Java's own serialisation is left to Hazelcast's own classes, and to what their
-     * exceptions are made of: a refusal that its receiver cannot read would leave it waiting.
+     * Restricts Java deserialization to Hazelcast's own classes and the classes that its exceptions
+     * contain. Routes are sent as byte arrays and need none. The exceptions must be allowed,
+     * because a member that cannot deserialize a rejection keeps waiting for a response.
      */
-    static void closeSerialization(SerializationConfig serialization) {
+    static void restrictSerialization(SerializationConfig serialization) {
         JavaSerializationFilterConfig filter =
                 new JavaSerializationFilterConfig().setDefaultsDisabled(true);
         filter.getWhitelist()
                 .addPrefixes("com.hazelcast.")
-                .addClasses(OF_EXCEPTIONS)
-                // Suppressed exceptions where there are none, before and after they were read once.
+                .addClasses(EXCEPTION_CLASSES)
+                // These represent an empty list of suppressed exceptions, before and after
+                // deserialization.
                 .addClasses("java.util.CollSer", "java.util.Collections$EmptyList");
         serialization.setJavaSerializationFilterConfig(filter);
         serialization.setEnableCompression(false);
     }
 
     /**
-     * The community edition has the place where a socket interceptor is called, but its extension
-     * point gives none: this one does.
+     * A node context that installs the socket interceptor. Hazelcast's community edition calls an
+     * interceptor, but its default node extension supplies none.
      */
     private static final class Context extends DefaultNodeContext {
         private final MemberOptions options;

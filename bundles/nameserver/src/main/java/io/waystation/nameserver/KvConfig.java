@@ -27,10 +27,13 @@ final class KvConfig implements NodeAlarmSource {
     static final int ENTRIES_MAX = 10_000;
     static final int TEXT_LENGTH_MAX = 4096;
 
-    /** Of all entries together: each change rewrites the file. */
+    /**
+     * The maximum number of characters in all entries together. It is limited because each change
+     * rewrites the file.
+     */
     static final int TOTAL_LENGTH_MAX = 4 << 20;
 
-    /** Holds each topic's {@code orderTopicConf}. */
+    /** The namespace that holds each topic's {@code orderTopicConf}. */
     static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
     private static final Logger LOG = LoggerFactory.getLogger(KvConfig.class);
@@ -71,6 +74,8 @@ final class KvConfig implements NodeAlarmSource {
     }
 
     /**
+     * Stores an entry durably.
+     *
      * @throws WireException if a limit is exceeded or the file cannot be written
      */
     synchronized void put(String namespace, String key, String value) {

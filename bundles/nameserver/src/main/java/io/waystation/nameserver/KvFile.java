@@ -31,7 +31,10 @@ record KvFile(Path path) {
 
     record Key(String namespace, String key) {}
 
-    /** The readable entries, and whether others may have been lost. */
+    /**
+     * The result of reading the file: the intact entries, and whether damage may have destroyed
+     * others.
+     */
     record Content(Map<Key, String> entries, boolean isDamaged) {}
 
     /**
@@ -96,6 +99,8 @@ record KvFile(Path path) {
     }
 
     /**
+     * Replaces the file with the given entries.
+     *
      * @throws WireException if the file cannot be replaced
      */
     void write(Map<Key, String> entries) {

@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * How this node's name server meets the others.
+ * The options with which this node's name server joins the Hazelcast cluster.
  *
- * @param cluster its name; only members of one cluster meet
- * @param bindHost name or address on which the port is opened
- * @param publicAddress {@code host:port} by which the others reach it; it need not be on any
+ * @param cluster the cluster name; only members with the same name connect
+ * @param bindHost the host name or address to bind
+ * @param publicAddress the {@code host:port} that other members connect to; it need not be a local
+ *     address
+ * @param port the port to bind, or 0 for any free port
+ * @param members supplies the {@code host:port} of all members, including this one; the list
+ *     changes as nodes join and leave
+ * @param secret the shared secret, or empty for none, which is allowed only on the loopback
  *     interface
- * @param port 0 = choose one
- * @param members {@code host:port} of all of them, this one included; changes as nodes join and
- *     leave
- * @param secret that all members share; empty = none, which is for loopback alone
  */
 record MemberOptions(
         NodeId node,

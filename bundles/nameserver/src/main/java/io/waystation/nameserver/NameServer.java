@@ -21,7 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A name server on its port, until it is closed. Thread-safe. */
+/** A running name server, which listens on its port until it is closed. Thread-safe. */
 final class NameServer implements AutoCloseable {
     private static final int IO_THREADS = 2;
     private static final int QUEUED_CHANGES_MAX = 64;
@@ -46,22 +46,23 @@ final class NameServer implements AutoCloseable {
     }
 
     /**
-     * Joins other name servers, then opens the port; blocks until it has.
+     * Joins the other name servers and then opens the port. Blocks until both are done.
      *
-     * @param address port 0 = choose one
-     * @param others null when this one is alone
-     * @param zones of the clients
-     * @throws WaystationException ({@code ERROR}) when a port cannot be opened
+     * @param address the address to bind; port 0 selects a free port
+     * @param memberOptions the options for joining the cluster, or null for a standalone name
+     *     server
+     * @param zones resolves the zone of a client
+     * @throws WaystationException ({@code ERROR}) if a port cannot be opened
      */
     static NameServer start(
-            InetSocketAddress address, @Nullable MemberOptions others, ClientZones zones) {
-        return start(address, others, zones, new KvConfig(), PortSecurity.NONE);
+            InetSocketAddress address, @Nullable MemberOptions memberOptions, ClientZones zones) {
+        return start(address, memberOptions, zones, new KvConfig(), PortSecurity.NONE);
     }
 
     /** Starts a name server with the given key-value configuration. */
     static NameServer start(
             InetSocketAddress address,
-            @Nullable MemberOptions others,
+            @Nullable MemberOptions memberOptions,
             ClientZones zones,
             KvConfig config,
             PortSecurity security) {
@@ -77,7 +78,7 @@ final class NameServer implements AutoCloseable {
         IoThreads threads = new IoThreads("nameserver", IO_THREADS);
         RouteExchange exchange = null;
         try {
-            exchange = others == null ? null : join(others, table, threads, security);
+            exchange = memberOptions == null ? null : join(memberOptions, table, threads, security);
             RemotingServer server =
                     open(
                             address,
@@ -85,7 +86,7 @@ final class NameServer implements AutoCloseable {
                             requests(address, table, zones, config, configWriter),
                             security);
             if (exchange != null) {
-                exchange.whenCutOff(server::sendAway);
+                exchange.onPartition(server::sendAway);
             }
             return new NameServer(table, threads, exchange, server, configWriter);
         } catch (RuntimeException e) {
@@ -98,22 +99,27 @@ final class NameServer implements AutoCloseable {
     }
 
     private static RouteExchange join(
-            MemberOptions others, RouteTable table, IoThreads threads, PortSecurity security) {
+            MemberOptions memberOptions,
+            RouteTable table,
+            IoThreads threads,
+            PortSecurity security) {
         RemotingClient client =
                 new RemotingClient(threads, new RequestRouter(), security.options());
         try {
             RouteExchange exchange =
                     new RouteExchange(
-                            table, others, new BrokerWatch(table, client, System::nanoTime));
-            exchange.awaitOthers();
+                            table,
+                            memberOptions,
+                            new BrokerFailureDetector(table, client, System::nanoTime));
+            exchange.awaitInitialSync();
             return exchange;
         } catch (RuntimeException e) {
             throw new WaystationException(
                     Category.ERROR,
                     "The name server cannot join the others through hazelcast.port "
-                            + others.port()
+                            + memberOptions.port()
                             + " on "
-                            + others.bindHost()
+                            + memberOptions.bindHost()
                             + ": "
                             + e.getMessage(),
                     e);
@@ -133,7 +139,7 @@ final class NameServer implements AutoCloseable {
                         + address.getPort()
                         + "\n";
         return new NameServerRequests(
-                new RouteAnswers(table, config),
+                new RouteResponses(table, config),
                 config,
                 configWriter,
                 zones,
@@ -167,12 +173,12 @@ final class NameServer implements AutoCloseable {
         table.withhold(isDraining);
     }
 
-    /** Where brokers publish. */
+    /** Returns the registry to which brokers publish their routes. */
     RouteRegistry registry() {
         return exchange == null ? table : exchange;
     }
 
-    /** The port that is open. */
+    /** Returns the bound port. */
     int port() {
         return server.address().getPort();
     }

@@ -31,8 +31,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the name server on a node that has the role, and offers its registry to brokers once the
- * port is open: that service is also what the launcher waits for.
+ * Runs the name server on a node that has the role. Once the port is open, it registers the {@link
+ * RouteRegistry} service, which brokers publish to and the launcher waits for.
  */
 @Component(
         service = {},
@@ -42,7 +42,10 @@ import java.util.Map;
 public final class NameServerComponent {
     private static final Logger LOG = LoggerFactory.getLogger(NameServerComponent.class);
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node's settings. Declarative Services maps {@code _} in a method name to {@code .} in the
+     * key.
+     */
     public @interface Settings {
         String bind_address();
 
@@ -84,12 +87,12 @@ public final class NameServerComponent {
             @Reference NodeTransport transport) {
         String host = settings.bind_address();
         InetSocketAddress address = new InetSocketAddress(host, settings.nameserver_port());
-        boolean isAlone = settings.nameserver_list().length == 0;
+        boolean isStandalone = settings.nameserver_list().length == 0;
         KvConfig config = new KvConfig(Path.of(settings.data_folder(), "nameserver-kv"));
         server =
                 NameServer.start(
                         address,
-                        isAlone ? null : others(settings, topology),
+                        isStandalone ? null : memberOptions(settings, topology),
                         new ClientZones(settings.node_zone(), networks),
                         config,
                         new PortSecurity(transport.tls(), access));
@@ -111,7 +114,7 @@ public final class NameServerComponent {
         LOG.info("Name server listening on {}", endpoint);
     }
 
-    private static MemberOptions others(Settings settings, ClusterTopology topology) {
+    private static MemberOptions memberOptions(Settings settings, ClusterTopology topology) {
         InetAddress bind = new InetSocketAddress(settings.bind_address(), 0).getAddress();
         NodeInfo.Endpoints own = topology.self().endpoints();
         List<String> seeds = members(settings);

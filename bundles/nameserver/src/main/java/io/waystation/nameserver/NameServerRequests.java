@@ -25,13 +25,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * What a name server answers; every other request is answered with REQUEST_CODE_NOT_SUPPORTED. Runs
- * on the I/O threads and does not block.
+ * The request handlers of a name server. Any other request gets REQUEST_CODE_NOT_SUPPORTED. The
+ * handlers run on the I/O threads and do not block.
  */
 final class NameServerRequests {
     private static final int VERSION_4_9_4 = 401;
 
-    private final RouteAnswers routes;
+    private final RouteResponses routes;
     private final KvConfig config;
     private final Executor configWriter;
     private final ClientZones zones;
@@ -39,10 +39,12 @@ final class NameServerRequests {
     private final String settings;
 
     /**
-     * @param settings of this name server as lines of {@code key=value}
+     * Creates the handlers.
+     *
+     * @param settings this name server's settings, as {@code key=value} lines
      */
     NameServerRequests(
-            RouteAnswers routes,
+            RouteResponses routes,
             KvConfig config,
             Executor configWriter,
             ClientZones zones,
@@ -75,20 +77,21 @@ final class NameServerRequests {
                 .on(
                         RequestCode.GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST,
                         body(request -> NameList.topics(List.of())))
-                .on(RequestCode.WIPE_WRITE_PERM_OF_BROKER, answer(this::wipeWritePermission))
-                .on(RequestCode.ADD_WRITE_PERM_OF_BROKER, answer(this::addWritePermission))
-                .on(RequestCode.DELETE_TOPIC_IN_NAMESRV, answer(this::deleteTopic))
+                .on(RequestCode.WIPE_WRITE_PERM_OF_BROKER, handler(this::wipeWritePermission))
+                .on(RequestCode.ADD_WRITE_PERM_OF_BROKER, handler(this::addWritePermission))
+                .on(RequestCode.DELETE_TOPIC_IN_NAMESRV, handler(this::deleteTopic))
                 .on(RequestCode.PUT_KV_CONFIG, onConfigWriter(this::putConfig))
-                .on(RequestCode.GET_KV_CONFIG, answer(this::getConfig))
+                .on(RequestCode.GET_KV_CONFIG, handler(this::getConfig))
                 .on(RequestCode.DELETE_KV_CONFIG, onConfigWriter(this::deleteConfig))
-                .on(RequestCode.GET_KVLIST_BY_NAMESPACE, answer(this::listConfig))
+                .on(RequestCode.GET_KVLIST_BY_NAMESPACE, handler(this::listConfig))
                 .on(RequestCode.GET_NAMESRV_CONFIG, body(request -> settings.getBytes(UTF_8)))
-                .on(RequestCode.UPDATE_NAMESRV_CONFIG, answer(this::refuseSettings));
+                .on(RequestCode.UPDATE_NAMESRV_CONFIG, handler(this::refuseSettings));
     }
 
     private void route(RemotingChannel channel, RemotingCommand request) throws Exception {
         if (routes.isIsolated()) {
-            // A RocketMQ client keeps its name server for as long as the connection lives.
+            // Close the connection, because a RocketMQ client switches name servers only when it
+            // loses it.
             channel.close();
             return;
         }
@@ -100,12 +103,13 @@ final class NameServerRequests {
         if (request.optionalBoolean(RouteRequestHeader.WATCH, false)) {
             watchers.watch(topic, channel);
         }
-        answer(asked -> success(asked).withBody(routeBody(asked, topic, zone)))
+        handler(received -> success(received).withBody(routeBody(received, topic, zone)))
                 .handle(channel, request);
     }
 
     private byte[] routeBody(RemotingCommand request, String topic, String zone) {
-        // Our own client would take the route of a broker group for an existing topic.
+        // Waystation's client sets the watch field. It would mistake a broker group's route for an
+        // existing topic.
         byte[] body =
                 request.has(RouteRequestHeader.WATCH)
                         ? routes.route(topic, zone)
@@ -116,11 +120,14 @@ final class NameServerRequests {
         return readsQuotedIds ? body : TopicRouteData.decode(body).encodeWithUnquotedIds();
     }
 
-    /** Changes wait for an fsync, which must not block an I/O thread. */
-    private RequestHandler onConfigWriter(Answer answer) {
+    /**
+     * Runs a handler on the configuration writer, because a change waits for an fsync, which must
+     * not block an I/O thread.
+     */
+    private RequestHandler onConfigWriter(Responder responder) {
         return (channel, request) -> {
             try {
-                configWriter.execute(() -> channel.respond(responseOrError(request, answer)));
+                configWriter.execute(() -> channel.respond(responseOrError(request, responder)));
             } catch (RejectedExecutionException e) {
                 channel.respond(
                         request.response(
@@ -130,9 +137,9 @@ final class NameServerRequests {
         };
     }
 
-    private static RemotingCommand responseOrError(RemotingCommand request, Answer answer) {
+    private static RemotingCommand responseOrError(RemotingCommand request, Responder responder) {
         try {
-            return answer.to(request);
+            return responder.respond(request);
         } catch (WireException e) {
             return request.response(e.responseCode(), String.valueOf(e.getMessage()));
         }
@@ -166,7 +173,10 @@ final class NameServerRequests {
         return success(request).add("addTopicCount", topics);
     }
 
-    /** Routes follow the brokers: a topic that was deleted there is gone here by itself. */
+    /**
+     * Acknowledges the request without changing anything. A topic's route is removed automatically
+     * when the brokers delete the topic.
+     */
     private RemotingCommand deleteTopic(RemotingCommand request) {
         request.requiredText("topic");
         return success(request);
@@ -220,16 +230,16 @@ final class NameServerRequests {
     }
 
     private static RequestHandler body(Body body) {
-        return answer(request -> success(request).withBody(body.of(request)));
+        return handler(request -> success(request).withBody(body.of(request)));
     }
 
-    private static RequestHandler answer(Answer answer) {
+    private static RequestHandler handler(Responder responder) {
         return (channel, request) -> {
             try {
-                channel.respond(answer.to(request));
+                channel.respond(responder.respond(request));
             } catch (WireException e) {
                 if (e.responseCode() == ResponseCode.INVALID_PARAMETER) {
-                    // Bad input, which is worth a line in the log: the server writes it.
+                    // Rethrow invalid input, so that the server logs it.
                     throw e;
                 }
                 channel.respond(request.response(e.responseCode(), String.valueOf(e.getMessage())));
@@ -238,8 +248,8 @@ final class NameServerRequests {
     }
 
     @FunctionalInterface
-    private interface Answer {
-        RemotingCommand to(RemotingCommand request);
+    private interface Responder {
+        RemotingCommand respond(RemotingCommand request);
     }
 
     @FunctionalInterface

@@ -34,81 +34,89 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Makes one of the name servers of a cluster: what this node's brokers publish goes into the own
- * {@link RouteTable} and to the other name servers, what those tell goes into the table too.
- * Hazelcast is only the way: answers come from the table, entries are merged by (term, sequence) in
- * whatever order they come, and each node repeats its own when another joins and now and then,
- * which repairs whatever a lost message or a partition has left out. {@link BrokerWatch} decides
- * when a broker is gone.
+ * Shares routes between the name servers of a cluster. Routes that this node's brokers publish go
+ * into the local {@link RouteTable} and to the other name servers; routes received from those go
+ * into the table too.
  *
- * <p>Thread-safe; publishing does not block: one thread of its own talks to the others.
+ * <p>Hazelcast is only the transport. Requests are served from the table, and entries are merged by
+ * (term, sequence) regardless of their order of arrival. Each node resends its own entries
+ * periodically and whenever a member joins, which repairs lost messages and partitions. {@link
+ * BrokerFailureDetector} decides when a broker has failed.
+ *
+ * <p>Thread-safe. Publishing does not block, because a dedicated thread communicates with the other
+ * members.
  */
 final class RouteExchange implements RouteRegistry, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RouteExchange.class);
     private static final long TICK_MS = 1_000;
-    private static final int TICKS_PER_BEAT = 2;
+    private static final int TICKS_PER_HEARTBEAT = 2;
     private static final int TICKS_PER_REPAIR = 30;
-    private static final int TICKS_PER_SENDING_AWAY = 30;
+    private static final int TICKS_PER_CLIENT_DISCONNECT = 30;
 
-    /** Who joins may not listen yet when it is told for the first time. */
-    private static final int TICKS_OF_REPEATING = 5;
+    /**
+     * The number of ticks on which all entries are resent after a member joins, because the new
+     * member may not be listening yet.
+     */
+    private static final int RESEND_TICKS = 5;
 
-    private static final long STOP_MS_MAX = 5_000;
-    private static final long OTHERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long STOP_TIMEOUT_MS = 5_000;
+    private static final long INITIAL_SYNC_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final RouteTable table;
     private final NodeId node;
     private final Supplier<List<String>> members;
     private final HazelcastInstance member;
-    private final ITopic<byte[]> others;
-    private final OwnRoutes own;
-    private final BrokerWatch watch;
+    private final ITopic<byte[]> routeTopic;
+    private final LocalRoutes localRoutes;
+    private final BrokerFailureDetector failureDetector;
     private final ScheduledExecutorService thread;
 
-    /** The nodes of which something was heard; its own monitor. */
+    /** The nodes from which entries have been received. Guarded by its own monitor. */
     private final Set<NodeId> owners = new HashSet<>();
 
-    /** On the thread alone. */
-    private final Map<String, SharedEntry> heard = new HashMap<>();
+    /** The latest received entry for each key. Confined to the exchange thread. */
+    private final Map<String, SharedEntry> received = new HashMap<>();
 
     private long sentSequence;
     private int ticks;
-    private int repeats;
-    private int cutOffTick;
-    private boolean isCutOff;
+    private int resendsLeft;
+    private int partitionTick;
+    private boolean isPartitioned;
 
-    private volatile Runnable sendAway = () -> {};
+    private volatile Runnable disconnectClients = () -> {};
 
     /**
-     * Joins the others; blocks until it has, or is the first.
+     * Joins the other name servers, and blocks until it has joined a cluster or formed a new one.
      *
-     * @param table from which this name server answers
-     * @param watch is told what is heard
+     * @param table the table from which this name server serves routes
+     * @param failureDetector is notified of the received broker heartbeats and shutdowns
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the tick ends with the thread
-    RouteExchange(RouteTable table, MemberOptions options, BrokerWatch watch) {
+    @SuppressWarnings("FutureReturnValueIgnored") // The periodic task ends when the executor shuts
+    // down.
+    RouteExchange(RouteTable table, MemberOptions options, BrokerFailureDetector failureDetector) {
         this.table = table;
         this.node = options.node();
         this.members = options.members();
-        this.watch = watch;
-        own = new OwnRoutes(node, System.currentTimeMillis());
-        sentSequence = own.sequence();
+        this.failureDetector = failureDetector;
+        localRoutes = new LocalRoutes(node, System.currentTimeMillis());
+        sentSequence = localRoutes.sequence();
         member = HazelcastMember.start(options);
-        others = member.getTopic(HazelcastMember.ROUTES);
+        routeTopic = member.getTopic(HazelcastMember.ROUTES);
         thread =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> Thread.ofPlatform().name("routes").daemon().unstarted(task));
-        others.addMessageListener(message -> onThread(() -> hear(message.getMessageObject())));
-        member.getCluster().addMembershipListener(new Neighbours());
+        routeTopic.addMessageListener(
+                message -> execute(() -> receive(message.getMessageObject())));
+        member.getCluster().addMembershipListener(new MembershipHandler());
         thread.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /**
-     * Waits until every other member has told what it has, as each does when one joins, so that
-     * this name server does not begin with half of the routes; a few seconds at the most, since a
-     * member may have nothing to tell.
+     * Waits until every other member has sent its entries, as each does when a member joins, so
+     * that this name server does not start with incomplete routes. Waits at most five seconds,
+     * because a member may have no entries.
      */
-    void awaitOthers() {
+    void awaitInitialSync() {
         Set<NodeId> others =
                 member.getCluster().getMembers().stream()
                         .filter(other -> !other.localMember())
@@ -116,9 +124,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
                         .filter(Objects::nonNull)
                         .map(NodeId::new)
                         .collect(Collectors.toSet());
-        long deadlineNs = System.nanoTime() + OTHERS_NS_MAX;
+        long deadlineNs = System.nanoTime() + INITIAL_SYNC_TIMEOUT_NS;
         synchronized (owners) {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(OTHERS_NS_MAX);
+            long leftMs = TimeUnit.NANOSECONDS.toMillis(INITIAL_SYNC_TIMEOUT_NS);
             while (!owners.containsAll(others) && leftMs > 0) {
                 try {
                     owners.wait(leftMs);
@@ -134,33 +142,33 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     @Override
     public void publish(BrokerRoute route) {
         table.publish(route);
-        own.publish(route);
-        onThread(this::send);
+        localRoutes.publish(route);
+        execute(this::send);
     }
 
     @Override
     public void publishTopics(GroupName group, Term term, Collection<TopicRoute> topics) {
-        if (own.isNewTerm(group, term)) {
+        if (localRoutes.isNewTerm(group, term)) {
             table.replaceTopics(group, term, topics, topic -> true);
         } else {
             table.publishTopics(group, term, topics);
         }
-        own.publishTopics(group, term, topics);
-        onThread(this::send);
+        localRoutes.publishTopics(group, term, topics);
+        execute(this::send);
     }
 
     @Override
     public void withdrawTopics(GroupName group, Term term, Collection<String> topics) {
         table.withdrawTopics(group, term, topics);
-        own.withdrawTopics(group, term, topics);
-        onThread(this::send);
+        localRoutes.withdrawTopics(group, term, topics);
+        execute(this::send);
     }
 
     @Override
     public void withdraw(GroupName group, NodeId from, Term term) {
         table.withdraw(group, from, term);
-        own.withdraw(group, from, term);
-        onThread(this::send);
+        localRoutes.withdraw(group, from, term);
+        execute(this::send);
     }
 
     @Override
@@ -189,25 +197,26 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     /**
-     * What to do when this name server may be cut off, and now and then while it is: its clients
-     * should look for another, which may know more; who reaches no other comes back.
+     * Sets the action that disconnects clients. It runs when this name server may be partitioned,
+     * and periodically while that lasts. Clients then try another name server, which may have newer
+     * routes, and return if they reach none.
      */
-    void whenCutOff(Runnable sendAway) {
-        this.sendAway = sendAway;
+    void onPartition(Runnable disconnectClients) {
+        this.disconnectClients = disconnectClients;
     }
 
-    /** The members that this one sees now, itself included. */
-    int membersSeen() {
+    /** Returns the number of currently reachable members, including this one. */
+    int reachableMembers() {
         return member.getCluster().getMembers().size();
     }
 
-    /** Tells the others what is still to tell and leaves, in bounded time. */
+    /** Sends pending changes and leaves the cluster, in bounded time. */
     @Override
     public void close() {
-        onThread(this::send);
+        execute(this::send);
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {
@@ -216,64 +225,64 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         member.shutdown();
     }
 
-    /** Ends as with its process: says nothing to anybody. For tests. */
+    /** Stops without notifying the other members, as in a process crash. For tests only. */
     void terminate() {
         thread.shutdownNow();
         member.getLifecycleService().terminate();
     }
 
-    // --- on the thread
+    // The methods below run on the exchange thread.
 
     private void tick() {
         try {
             ticks++;
-            if (ticks % TICKS_PER_BEAT == 0) {
-                own.beat();
+            if (ticks % TICKS_PER_HEARTBEAT == 0) {
+                localRoutes.heartbeat();
             }
-            if (ticks % TICKS_PER_REPAIR == 0 || repeats > 0) {
-                repeats = Math.max(0, repeats - 1);
-                repeat();
+            if (ticks % TICKS_PER_REPAIR == 0 || resendsLeft > 0) {
+                resendsLeft = Math.max(0, resendsLeft - 1);
+                resendAll();
             }
             send();
-            lookAround();
-            if (isCutOff && (ticks - cutOffTick) % TICKS_PER_SENDING_AWAY == 0) {
-                sendAway.run();
+            checkPartition();
+            if (isPartitioned && (ticks - partitionTick) % TICKS_PER_CLIENT_DISCONNECT == 0) {
+                disconnectClients.run();
             }
-            watch.look(isCutOff);
+            failureDetector.poll(isPartitioned);
         } catch (RuntimeException e) {
             LOG.warn("Failed to exchange routes: {}", e.toString());
         }
     }
 
-    /** Tells the others what has changed since the last time. */
+    /** Sends the entries that changed since the last call to the other members. */
     private void send() {
-        long sequence = own.sequence();
+        long sequence = localRoutes.sequence();
         if (sequence == sentSequence) {
             return;
         }
-        own.changedSince(sentSequence).forEach(this::tell);
+        localRoutes.changedSince(sentSequence).forEach(this::broadcast);
         sentSequence = sequence;
     }
 
-    private void repeat() {
-        own.changedSince(0).forEach(this::tell);
+    private void resendAll() {
+        localRoutes.changedSince(0).forEach(this::broadcast);
     }
 
-    private void tell(SharedEntry entry) {
-        others.publish(entry.encode());
+    private void broadcast(SharedEntry entry) {
+        routeTopic.publish(entry.encode());
     }
 
-    private void hear(byte[] value) {
+    private void receive(byte[] value) {
         SharedEntry entry = read(value);
         if (entry == null || entry.owner().equals(node)) {
             return;
         }
         String key = entry.content().key();
-        if (!entry.isNewerThan(heard.get(key))) {
+        if (!entry.isNewerThan(received.get(key))) {
             return;
         }
-        heard.put(key, entry);
-        take(entry);
+        received.put(key, entry);
+        apply(entry);
         if (!lacksTopics(entry)) {
             synchronized (owners) {
                 owners.add(entry.owner());
@@ -283,7 +292,8 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     /**
-     * Whether it is a sign of life of a master that has told its topics before this one listened.
+     * Returns whether the entry is a master's heartbeat whose topics have not been received,
+     * because they were sent before this member was listening.
      */
     private boolean lacksTopics(SharedEntry entry) {
         if (!(entry.content() instanceof Replica replica)
@@ -291,13 +301,13 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
                 || replica.route().brokerId() != GroupRoute.MASTER_ID) {
             return false;
         }
-        SharedEntry topics = heard.get(new Topics(replica.route().group(), 0, List.of()).key());
+        SharedEntry topics = received.get(new Topics(replica.route().group(), 0, List.of()).key());
         return topics == null || topics.term().compareTo(entry.term()) < 0;
     }
 
-    private void take(SharedEntry entry) {
+    private void apply(SharedEntry entry) {
         switch (entry.content()) {
-            case Replica replica -> hear(replica);
+            case Replica replica -> receive(replica);
             case Topics topics ->
                     table.replaceTopics(
                             topics.group(),
@@ -316,20 +326,20 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         }
     }
 
-    private void hear(Replica replica) {
+    private void receive(Replica replica) {
         BrokerRoute route = replica.route();
         if (replica.isPresent()) {
-            warnOfTwins(route);
+            warnOfDuplicateMaster(route);
             table.publish(route);
-            watch.heard(route);
+            failureDetector.onHeartbeat(route);
         } else {
             table.withdraw(route.group(), route.node(), route.term());
-            watch.gone(route);
+            failureDetector.onShutdown(route);
         }
     }
 
-    private void warnOfTwins(BrokerRoute route) {
-        if (route.brokerId() == GroupRoute.MASTER_ID && own.isMasterOf(route.group())) {
+    private void warnOfDuplicateMaster(BrokerRoute route) {
+        if (route.brokerId() == GroupRoute.MASTER_ID && localRoutes.isMasterOf(route.group())) {
             LOG.error(
                     "Node {} is master of group {} too, as this node is: give each its own"
                             + " broker.group",
@@ -338,16 +348,19 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         }
     }
 
-    /** With half of the members or fewer in sight it may be this one that is cut off. */
-    private void lookAround() {
-        int seen = membersSeen();
+    /**
+     * Updates the partition flag. This name server may be partitioned if it reaches at most half of
+     * the members.
+     */
+    private void checkPartition() {
+        int seen = reachableMembers();
         int membersExpected = members.get().size();
-        boolean isNow = seen * 2 <= membersExpected;
-        if (isNow != isCutOff) {
-            isCutOff = isNow;
-            cutOffTick = ticks;
+        boolean isPartitionedNow = seen * 2 <= membersExpected;
+        if (isPartitionedNow != isPartitioned) {
+            isPartitioned = isPartitionedNow;
+            partitionTick = ticks;
             LOG.warn(
-                    isNow
+                    isPartitionedNow
                             ? "Only {} of {} name servers are reachable: serving the last known"
                                     + " routes"
                             : "{} of {} name servers are reachable again",
@@ -356,7 +369,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         }
     }
 
-    private void onThread(Runnable task) {
+    private void execute(Runnable task) {
         try {
             thread.execute(
                     () -> {
@@ -371,13 +384,13 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         }
     }
 
-    private final class Neighbours extends MembershipAdapter {
+    private final class MembershipHandler extends MembershipAdapter {
         @Override
         public void memberAdded(MembershipEvent event) {
-            onThread(
+            execute(
                     () -> {
-                        repeats = TICKS_OF_REPEATING;
-                        repeat();
+                        resendsLeft = RESEND_TICKS;
+                        resendAll();
                     });
         }
 
@@ -385,7 +398,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         public void memberRemoved(MembershipEvent event) {
             String name = event.getMember().getAttribute(HazelcastMember.NODE_ATTRIBUTE);
             if (name != null) {
-                onThread(() -> watch.suspect(new NodeId(name)));
+                execute(() -> failureDetector.suspect(new NodeId(name)));
             }
         }
     }

@@ -23,16 +23,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 
 /**
- * The routes of this node's name server, in memory; gone when it stops, since brokers publish
- * again. Brokers write one at a time; the I/O threads read without a lock: each group and each
- * topic is an immutable value that is replaced as a whole, so a new topic costs the same however
- * many there are. A reader may see a change of one topic before that of another.
+ * The in-memory routes of this node's name server. They are not persisted, because brokers publish
+ * them again.
  *
- * <p>Everything is in the order of names, so that the same routes always make the same answer:
- * clients compare whole answers and rebalance when they differ.
+ * <p>Writes are serialized, and the I/O threads read without a lock. Each group and each topic is
+ * an immutable value that is replaced atomically, so adding a topic does not copy the other topics.
+ * A reader may see the change of one topic before that of another.
+ *
+ * <p>All maps are sorted by name, so that equal routes produce identical responses. Clients compare
+ * entire responses and rebalance if they differ.
  */
 final class RouteTable implements RouteRegistry {
-    private static final NavigableMap<GroupName, TopicRoute> NOWHERE =
+    private static final NavigableMap<GroupName, TopicRoute> NO_QUEUES =
             Collections.unmodifiableNavigableMap(groupMap());
 
     private final NavigableMap<String, NavigableMap<GroupName, TopicRoute>> topics =
@@ -43,7 +45,7 @@ final class RouteTable implements RouteRegistry {
     private volatile Set<String> localFirst = Set.of();
     private volatile Predicate<GroupName> withheld = _ -> false;
 
-    /** Null: to be put together anew. */
+    /** The cached result of {@link #automaticTopics}, or null if it must be recomputed. */
     private volatile @Nullable Map<String, TopicRoute> automatic;
 
     @Override
@@ -57,7 +59,7 @@ final class RouteTable implements RouteRegistry {
     @Override
     public synchronized void publishTopics(
             GroupName group, Term term, Collection<TopicRoute> changed) {
-        if (isNews(group, term)) {
+        if (acceptTerm(group, term)) {
             for (TopicRoute topic : changed) {
                 NavigableMap<GroupName, TopicRoute> queues = copyOfQueues(topic.topic());
                 queues.put(group, topic);
@@ -67,9 +69,10 @@ final class RouteTable implements RouteRegistry {
     }
 
     @Override
-    public synchronized void withdrawTopics(GroupName group, Term term, Collection<String> gone) {
-        if (isNews(group, term)) {
-            for (String topic : gone) {
+    public synchronized void withdrawTopics(
+            GroupName group, Term term, Collection<String> removed) {
+        if (acceptTerm(group, term)) {
+            for (String topic : removed) {
                 NavigableMap<GroupName, TopicRoute> queues = copyOfQueues(topic);
                 queues.remove(group);
                 put(topic, queues);
@@ -78,21 +81,21 @@ final class RouteTable implements RouteRegistry {
     }
 
     /**
-     * A group has these topics and no others of a part of all names.
+     * Replaces a group's topics within a subset of the topic names.
      *
-     * @param part which names are meant
+     * @param scope selects the names in the subset
      */
     synchronized void replaceTopics(
-            GroupName group, Term term, Collection<TopicRoute> all, Predicate<String> part) {
-        Set<String> gone = new HashSet<>();
+            GroupName group, Term term, Collection<TopicRoute> all, Predicate<String> scope) {
+        Set<String> removed = new HashSet<>();
         topics.forEach(
                 (topic, queues) -> {
-                    if (part.test(topic) && queues.containsKey(group)) {
-                        gone.add(topic);
+                    if (scope.test(topic) && queues.containsKey(group)) {
+                        removed.add(topic);
                     }
                 });
-        all.forEach(topic -> gone.remove(topic.topic()));
-        withdrawTopics(group, term, gone);
+        all.forEach(topic -> removed.remove(topic.topic()));
+        withdrawTopics(group, term, removed);
         publishTopics(group, term, all);
     }
 
@@ -148,23 +151,27 @@ final class RouteTable implements RouteRegistry {
         return all;
     }
 
-    /** All groups ever heard of, by name; immutable. */
+    /** Returns an immutable map of all groups that were ever published, sorted by name. */
     NavigableMap<GroupName, GroupRoute> groups() {
         return groups;
     }
 
     /**
-     * The topic's queues in each group, by name, also of groups that are gone; empty when no group
-     * has it; not to be changed.
+     * Returns the topic's queues by group, including groups that are no longer live. The map is
+     * empty if no group has the topic, and must not be modified.
      */
     NavigableMap<GroupName, TopicRoute> allQueues(String topic) {
-        return topics.getOrDefault(topic, NOWHERE);
+        return topics.getOrDefault(topic, NO_QUEUES);
     }
 
-    /** Every topic with its queues, by name; a live view, to be read only. */
+    /**
+     * Returns a copy of all topics with their queues, sorted by name. The values must not be
+     * modified.
+     */
     NavigableMap<String, NavigableMap<GroupName, TopicRoute>> topics() {
         NavigableMap<String, NavigableMap<GroupName, TopicRoute>> listed = new TreeMap<>(topics);
-        // Only a route: tools that visit every topic would not find it on the broker.
+        // The JMS home topic exists only as a route. Tools that visit every topic would not find it
+        // on the broker.
         listed.remove(JmsProtocol.HOME_TOPIC);
         return listed;
     }
@@ -173,18 +180,18 @@ final class RouteTable implements RouteRegistry {
         withheld = groups;
     }
 
-    /** Returns whether producers are not offered a group. */
+    /** Returns whether the group is withheld from producers. */
     boolean isWithheld(GroupName group) {
         return withheld.test(group);
     }
 
-    /** Who is told when what is known here changes. */
+    /** Returns the clients to notify when a route changes. */
     RouteWatchers watchers() {
         return watchers;
     }
 
     private void put(String topic, NavigableMap<GroupName, TopicRoute> queues) {
-        boolean isNew = !queues.equals(allQueues(topic));
+        boolean isChanged = !queues.equals(allQueues(topic));
         if (isAutomatic(allQueues(topic)) || isAutomatic(queues)) {
             automatic = null;
         }
@@ -203,7 +210,7 @@ final class RouteTable implements RouteRegistry {
             }
             localFirst = Set.copyOf(next);
         }
-        if (isNew) {
+        if (isChanged) {
             watchers.changed(topic);
         }
     }
@@ -223,9 +230,9 @@ final class RouteTable implements RouteRegistry {
         }
         NavigableMap<GroupName, GroupRoute> next = groupMap();
         next.putAll(groups);
-        boolean isNew = !group.equals(next.put(group.group(), group));
+        boolean isChanged = !group.equals(next.put(group.group(), group));
         groups = next;
-        if (isNew) {
+        if (isChanged) {
             watchers.changed(
                     topic ->
                             TopicNames.isRetry(topic)
@@ -233,14 +240,14 @@ final class RouteTable implements RouteRegistry {
         }
     }
 
-    /** Whether it is not from an old master; remembers the term if so. */
-    private boolean isNews(GroupName group, Term term) {
+    /** Returns whether the term is not stale, and records it if it is newer. */
+    private boolean acceptTerm(GroupName group, Term term) {
         GroupRoute known = group(group);
         if (isStale(known, term)) {
             return false;
         }
         if (!known.term().equals(term)) {
-            put(known.at(term));
+            put(known.withTerm(term));
         }
         return true;
     }

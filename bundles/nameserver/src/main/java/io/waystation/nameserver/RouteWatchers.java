@@ -14,30 +14,36 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Clients that are told when a topic leads elsewhere, so that they ask again at once. Changes that
- * come together are told once. Thread-safe; does not block.
+ * Notifies subscribed clients when a topic's route changes, so that they fetch it immediately.
+ * Changes in quick succession are coalesced. Thread-safe; does not block.
  */
 final class RouteWatchers {
-    /** Of one connection. Who has more asks for the others from time to time, as all do. */
+    /**
+     * The maximum number of watched topics per connection. For further topics, a client relies on
+     * its periodic route refresh.
+     */
     private static final int TOPICS_MAX = 1_000;
 
     private final Map<String, Set<RemotingChannel>> channels = new ConcurrentHashMap<>();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isTold = new AtomicBoolean(true);
+    private final AtomicBoolean isIdle = new AtomicBoolean(true);
 
-    /** Of one connection; for its I/O thread. */
+    /** The topics that one connection watches. Confined to the connection's I/O thread. */
     private static final class Topics extends HashSet<String> {
         private static final long serialVersionUID = 1L;
     }
 
-    /** From now on, until it is closed. On the connection's I/O thread. */
+    /**
+     * Subscribes a connection to a topic until the connection closes. Must be called on the
+     * connection's I/O thread.
+     */
     void watch(String topic, RemotingChannel channel) {
         Topics topics = channel.attribute(Topics.class);
         if (topics == null) {
-            Topics none = new Topics();
-            channel.attach(Topics.class, none);
-            channel.onClose(() -> none.forEach(each -> forget(each, channel)));
-            topics = none;
+            Topics created = new Topics();
+            channel.attach(Topics.class, created);
+            channel.onClose(() -> created.forEach(each -> unwatch(each, channel)));
+            topics = created;
         }
         if (topics.size() < TOPICS_MAX && topics.add(topic)) {
             channels.compute(
@@ -51,7 +57,7 @@ final class RouteWatchers {
         }
     }
 
-    private void forget(String topic, RemotingChannel channel) {
+    private void unwatch(String topic, RemotingChannel channel) {
         channels.computeIfPresent(
                 topic,
                 (same, known) -> {
@@ -63,23 +69,23 @@ final class RouteWatchers {
     void changed(String topic) {
         if (channels.containsKey(topic)) {
             changed.add(topic);
-            tellSoon();
+            scheduleNotification();
         }
     }
 
-    /** All that are watched of these topics. */
+    /** Reports a change of every watched topic that matches the predicate. */
     void changed(Predicate<String> topics) {
         channels.keySet().stream().filter(topics).forEach(this::changed);
     }
 
-    private void tellSoon() {
-        if (isTold.compareAndSet(true, false)) {
-            Thread unused = Thread.ofVirtual().name("route-watchers").start(this::tell);
+    private void scheduleNotification() {
+        if (isIdle.compareAndSet(true, false)) {
+            Thread unused = Thread.ofVirtual().name("route-watchers").start(this::notifyWatchers);
         }
     }
 
-    private void tell() {
-        isTold.set(true);
+    private void notifyWatchers() {
+        isIdle.set(true);
         for (String topic : List.copyOf(changed)) {
             changed.remove(topic);
             for (RemotingChannel channel : channels.getOrDefault(topic, Set.of())) {

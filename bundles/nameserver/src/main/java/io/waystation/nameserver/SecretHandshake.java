@@ -16,24 +16,26 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Both ends of a new connection between members prove that they know the cluster's secret, before
- * Hazelcast reads a byte: each sends a random challenge and answers the other's with an HMAC over
- * both challenges and its side. Blocks its connection for at most {@link #TIMEOUT_MS}. The stream
- * that follows is neither encrypted nor signed.
+ * Authenticates both ends of a new connection between members with the cluster secret, before
+ * Hazelcast reads from it. Each end sends a random challenge and responds with an HMAC over its
+ * side and both challenges. Each read blocks for at most {@link #TIMEOUT_MS}. The stream that
+ * follows is neither encrypted nor signed.
  */
 final class SecretHandshake implements MemberSocketInterceptor {
     private static final int TIMEOUT_MS = 5_000;
     private static final int MAGIC = 0x57535331;
     private static final int CHALLENGE_LENGTH = 32;
     private static final String ALGORITHM = "HmacSHA256";
-    private static final byte CALLER = 1;
-    private static final byte CALLED = 2;
+    private static final byte INITIATOR = 1;
+    private static final byte ACCEPTOR = 2;
 
     private final SecureRandom random = new SecureRandom();
     private final SecretKeySpec key;
 
     /**
-     * @param secret not empty
+     * Creates an interceptor.
+     *
+     * @param secret the cluster secret, which must not be empty
      */
     SecretHandshake(String secret) {
         key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
@@ -41,23 +43,23 @@ final class SecretHandshake implements MemberSocketInterceptor {
 
     @Override
     public void init(Properties properties) {
-        // Everything came with the constructor.
+        // The constructor has already received the configuration.
     }
 
     @Override
     public void onAccept(Socket socket) throws IOException {
-        shake(socket, CALLED, CALLER);
+        handshake(socket, ACCEPTOR, INITIATOR);
     }
 
     @Override
     public void onConnect(Socket socket) throws IOException {
-        shake(socket, CALLER, CALLED);
+        handshake(socket, INITIATOR, ACCEPTOR);
     }
 
-    private void shake(Socket socket, byte ownSide, byte otherSide) throws IOException {
+    private void handshake(Socket socket, byte ownSide, byte otherSide) throws IOException {
         int timeoutMs = socket.getSoTimeout();
         socket.setSoTimeout(TIMEOUT_MS);
-        // Not buffered: what follows belongs to Hazelcast.
+        // The streams are unbuffered, because the bytes after the handshake belong to Hazelcast.
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] own = new byte[CHALLENGE_LENGTH];
@@ -73,9 +75,9 @@ final class SecretHandshake implements MemberSocketInterceptor {
         out.write(proof(ownSide, own, other));
         out.flush();
         byte[] expected = proof(otherSide, other, own);
-        byte[] shown = new byte[expected.length];
-        in.readFully(shown);
-        if (!MessageDigest.isEqual(expected, shown)) {
+        byte[] actual = new byte[expected.length];
+        in.readFully(actual);
+        if (!MessageDigest.isEqual(expected, actual)) {
             throw refused(socket, "does not have the same cluster secret (cluster.secret)");
         }
         socket.setSoTimeout(timeoutMs);
@@ -94,7 +96,7 @@ final class SecretHandshake implements MemberSocketInterceptor {
         }
     }
 
-    private static IOException refused(Socket socket, String why) {
-        return new IOException(socket.getRemoteSocketAddress() + " " + why);
+    private static IOException refused(Socket socket, String reason) {
+        return new IOException(socket.getRemoteSocketAddress() + " " + reason);
     }
 }

@@ -21,22 +21,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * * What name servers tell each other: bytes of our own, so that nothing is ever deserialised that
- * somebody else could have chosen. Merged by (term, sequence), whatever way it comes.
+ * A route entry that name servers exchange. It has its own binary format, so that no Java
+ * deserialization is applied to a peer's input. Entries are merged by (term, sequence), regardless
+ * of how they arrive.
  *
  * <pre>
  * int8 version (1), int8 kind (1 replica, 2 topics), int64 term, int64 sequence, text owner
  * replica  int8 present, text cluster, group, node, zone, int64 broker id, text address
- * topics   text group, int16 bucket, int32 n, n times: text topic, int32 read queues, write queues,
- *          permissions, system flag
+ * topics   text group, int16 bucket, int32 n, n times: text topic, int32 read queues,
+ *          write queues, permissions, system flag
  * text     int16 length, modified UTF-8
  * </pre>
  *
- * @param sequence of its owner; grows with each change, also over restarts
- * @param owner the node that publishes it
+ * @param sequence the owner's sequence number, which increases with each change, also across
+ *     restarts
+ * @param owner the node that publishes the entry
  */
 record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
-    /** A group's topics are told in this many parts, so that one change is a small message. */
+    /**
+     * The number of hash buckets into which a group's topics are split, so that one change needs
+     * only a small message.
+     */
     static final int BUCKETS = 64;
 
     private static final int VERSION = 1;
@@ -44,12 +49,14 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
     private static final int TOPICS = 2;
 
     sealed interface Content {
-        /** What it is about: of two entries with one key the newer counts. */
+        /** Returns the key of the entry. A newer entry replaces an older one with the same key. */
         String key();
     }
 
     /**
-     * @param isPresent false when the replica has said that it stops
+     * The registration of one replica.
+     *
+     * @param isPresent false if the replica has announced its shutdown
      */
     record Replica(BrokerRoute route, boolean isPresent) implements Content {
         @Override
@@ -97,8 +104,10 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
     }
 
     /**
-     * @throws WaystationException ({@code ERROR}) when these are not the bytes of an entry of a
-     *     version that is known
+     * Decodes an entry.
+     *
+     * @throws WaystationException ({@code ERROR}) if the bytes are malformed or of an unknown
+     *     version
      */
     static SharedEntry decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
@@ -168,8 +177,8 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
         return new Topics(group, bucket, topics);
     }
 
-    private static WaystationException unreadable(String what, @Nullable Exception cause) {
+    private static WaystationException unreadable(String detail, @Nullable Exception cause) {
         return new WaystationException(
-                Category.ERROR, "Not an entry of another name server: " + what, cause);
+                Category.ERROR, "Not an entry of another name server: " + detail, cause);
     }
 }

@@ -2,16 +2,16 @@ package io.waystation.nameserver;
 
 import io.waystation.wire.message.Names;
 
-/** What the names of topics tell a name server. */
+/** Classifies topics by their names. */
 final class TopicNames {
-    private static final String REPLY_END = "_" + Names.REPLY_SUFFIX;
+    private static final String REPLY_TOPIC_SUFFIX = "_" + Names.REPLY_SUFFIX;
 
     private TopicNames() {}
 
     /**
-     * Whether this is the retry topic of some consumer group. Its consumers ask for the route when
-     * they start, before the heartbeat that makes the broker create the topic, and would not ask
-     * again for 30 seconds.
+     * Returns whether the name is that of a consumer group's retry topic. Such a topic needs a
+     * route before it exists: consumers request the route at startup, before the heartbeat that
+     * creates the topic, and do not retry for 30 seconds.
      */
     static boolean isRetry(String topic) {
         return Names.isRetryTopic(topic)
@@ -19,10 +19,10 @@ final class TopicNames {
                 && Names.topicProblem(topic) == null;
     }
 
-    /** Whether tools should keep it apart from the topics of users. */
+    /** Returns whether tools should list the topic as a system topic. */
     static boolean isSystem(String topic) {
         return Names.isSystemTopic(topic)
                 || topic.equals(Names.TRACE_TOPIC)
-                || topic.endsWith(REPLY_END);
+                || topic.endsWith(REPLY_TOPIC_SUFFIX);
     }
 }

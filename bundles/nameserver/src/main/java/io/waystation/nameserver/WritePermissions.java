@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Broker groups that an operator has taken out of producers' routes, so that they run empty. In
- * memory: a name server that starts again offers every group. Thread-safe.
+ * The broker groups whose write permission an operator has removed in order to drain them. The set
+ * is not persisted, so a restarted name server offers every group again. Thread-safe.
  */
 final class WritePermissions {
     private final Set<String> wiped = ConcurrentHashMap.newKeySet();

@@ -1,6 +1,7 @@
 /**
- * The name server of one node: what brokers publish, kept in memory, and the answers that clients
- * and tools get from it on the RocketMQ remoting port.
+ * The name server of one node. It keeps the routes that brokers publish in memory, shares them with
+ * the other name servers through Hazelcast, and serves them to clients and tools on the RocketMQ
+ * remoting port.
  */
 @NullMarked
 package io.waystation.nameserver;

@@ -17,30 +17,30 @@ import java.util.IdentityHashMap;
 
 class HazelcastMemberTest {
 
-    private final InternalSerializationService closed = closed();
+    private final InternalSerializationService restricted = restrictedSerialization();
 
-    private static InternalSerializationService closed() {
+    private static InternalSerializationService restrictedSerialization() {
         SerializationConfig config = new SerializationConfig();
-        HazelcastMember.closeSerialization(config);
+        HazelcastMember.restrictSerialization(config);
         return new DefaultSerializationServiceBuilder().setConfig(config).build();
     }
 
-    /** A member that is told why in a form it cannot read waits for minutes. */
+    /** A member that cannot deserialize the reason for a rejection would wait for minutes. */
     @Test
-    void readsWhyAnotherMemberHasRefused() {
+    void deserializesHazelcastExceptions() {
         Exception refusal =
                 new RetryableHazelcastException(
                         "not now", new IllegalStateException(new IOException("gone")));
         refusal.addSuppressed(new NullPointerException());
-        Exception read = closed.toObject(closed.toData(refusal));
+        Exception read = restricted.toObject(restricted.toData(refusal));
         assertEquals("not now", read.getMessage());
         assertTrue(String.valueOf(read.getCause()).contains("gone"));
     }
 
     @Test
-    void refusesAnythingElse() {
+    void rejectsClassesOutsideAllowlist() {
         assertThrows(
                 HazelcastSerializationException.class,
-                () -> closed.toObject(closed.toData(new IdentityHashMap<>())));
+                () -> restricted.toObject(restricted.toData(new IdentityHashMap<>())));
     }
 }

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Group A stands in zone east, group B in zone west. */
+/** Tests local-first routes, with group A in zone east and group B in zone west. */
 class LocalFirstTest {
     private static final int TIMEOUT_MS = 180_000;
     private static final int READ = 4;
@@ -41,7 +41,7 @@ class LocalFirstTest {
             Map.of("broker-a", READ_WRITE, "broker-b", READ_WRITE);
 
     private final RouteTable table = new RouteTable();
-    private final RouteAnswers answers = new RouteAnswers(table, new KvConfig());
+    private final RouteResponses responses = new RouteResponses(table, new KvConfig());
 
     LocalFirstTest() {
         table.publish(route(A, NODE_1, "East", 0, 3));
@@ -60,7 +60,7 @@ class LocalFirstTest {
     }
 
     private Map<String, Integer> permissions(String topic, String zone) {
-        return permissions(answers.route(topic, zone));
+        return permissions(responses.route(topic, zone));
     }
 
     private static Map<String, Integer> permissions(byte[] route) {
@@ -72,7 +72,7 @@ class LocalFirstTest {
     }
 
     @Test
-    void aProducerIsGivenItsOwnZone() {
+    void producerWritesOnlyToItsOwnZone() {
         assertEquals(
                 Map.of("broker-a", READ_WRITE, "broker-b", READ), permissions("Local", "east"));
         assertEquals(
@@ -80,18 +80,18 @@ class LocalFirstTest {
     }
 
     @Test
-    void anotherTopicIsAsItWas() {
+    void otherTopicsAreUnaffected() {
         assertEquals(BOTH, permissions("T", "east"));
         assertEquals(BOTH, permissions("%RETRY%workers", "east"));
     }
 
     @Test
-    void whoseZoneHasNoGroupWritesEverywhere() {
+    void producerWithoutLocalGroupWritesToAllZones() {
         assertEquals(BOTH, permissions("Local", "north"));
     }
 
     @Test
-    void theOthersStandInWhileTheZoneIsGone() {
+    void fallsBackToOtherZonesWhileLocalZoneIsDown() {
         table.withdraw(A, NODE_1, term(3));
         assertEquals(Map.of("broker-b", READ_WRITE), permissions("Local", "east"));
         table.publish(route(A, NODE_1, "east", 0, 4));
@@ -100,35 +100,35 @@ class LocalFirstTest {
     }
 
     @Test
-    void aGroupWithoutAMasterIsNoPlaceToWriteTo() {
+    void fallsBackIfLocalGroupHasNoMaster() {
         table.publish(route(A, NODE_1, "east", 1, 3));
         assertEquals(BOTH, permissions("Local", "east"));
     }
 
     @Test
-    void aGroupThatAnOperatorRunsEmptyIsNoPlaceToWriteTo() {
-        answers.setWritable("broker-a", false);
+    void fallsBackIfLocalGroupIsNotWritable() {
+        responses.setWritable("broker-a", false);
         assertEquals(
                 Map.of("broker-a", READ, "broker-b", READ_WRITE), permissions("Local", "east"));
     }
 
     @Test
-    void aGroupStandsWhereItsMasterDoes() {
+    void groupIsInZoneOfItsMaster() {
         table.publish(route(A, NODE_1, "east", 1, 4));
         table.publish(route(A, NODE_2, "west", 0, 4));
         assertEquals(BOTH, permissions("Local", "west"));
-        assertEquals(BOTH, permissions("Local", "east"), "nothing of it is there");
+        assertEquals(BOTH, permissions("Local", "east"), "no master is in zone east");
     }
 
     @Test
-    void aClientIsWhereItSaysElseWhereItsAddressIsElseWhereTheNameServerIs() {
-        assertEquals(READ, asked("east").get("broker-b"));
-        assertEquals(READ, asked("", "east@127.0.0.0/8").get("broker-b"));
-        assertEquals(READ, asked("").get("broker-a"));
+    void resolvesClientZoneFromHeaderThenAddressThenNameServer() {
+        assertEquals(READ, requestPermissions("east").get("broker-b"));
+        assertEquals(READ, requestPermissions("", "east@127.0.0.0/8").get("broker-b"));
+        assertEquals(READ, requestPermissions("").get("broker-a"));
     }
 
-    /** By a name server in the west. */
-    private static Map<String, Integer> asked(String declared, String... networks) {
+    /** Requests the route from a name server in zone west, and returns the permissions by group. */
+    private static Map<String, Integer> requestPermissions(String declared, String... networks) {
         ZoneNetworks now = ZoneNetworks.of(List.of(networks));
         ClientZones zones = new ClientZones("west", () -> now);
         InetAddress loopback = InetAddress.getLoopbackAddress();

@@ -51,7 +51,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Asks over a socket; the bodies are read by RocketMQ's own classes. */
+/** Sends requests over a socket, and decodes the response bodies with RocketMQ's own classes. */
 class NameServerTest {
     private static final int TIMEOUT_MS = 180_000;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -66,7 +66,8 @@ class NameServerTest {
                     new RequestRouter()
                             .on(
                                     RouteRequestHeader.CHANGED,
-                                    (server, told) -> changed.add(told.requiredText("topic"))),
+                                    (server, notification) ->
+                                            changed.add(notification.requiredText("topic"))),
                     new RemotingOptions());
     private final RemotingChannel channel =
             client.connect(new InetSocketAddress(LOOPBACK, server.port()), TIMEOUT_MS).join();
@@ -89,8 +90,8 @@ class NameServerTest {
     }
 
     @Test
-    void givesTheRouteOfATopicInEveryGroup() {
-        TopicRouteData route = body(ask(route("T")), TopicRouteData.class);
+    void returnsTopicRouteForEveryGroup() {
+        TopicRouteData route = body(call(route("T")), TopicRouteData.class);
         assertEquals(List.of("broker-a", "broker-b"), names(route));
         BrokerData first = route.getBrokerDatas().get(0);
         assertEquals("C1", first.getCluster());
@@ -105,10 +106,10 @@ class NameServerTest {
     }
 
     @Test
-    void tellsWhoWatchesATopicWhenItLeadsElsewhere() throws InterruptedException {
-        ask(route("T").add("watch", true));
-        ask(route("Later").add("watch", true));
-        ask(route("OnlyA"));
+    void notifiesWatchersWhenRouteChanges() throws InterruptedException {
+        call(route("T").add("watch", true));
+        call(route("Later").add("watch", true));
+        call(route("OnlyA"));
         registry.publishTopics(A, term(3), List.of(topic("OnlyA", 5), topic("T", 8)));
         registry.publishTopics(A, term(3), List.of(topic("Later", 1)));
         assertEquals("Later", changed.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS));
@@ -118,7 +119,7 @@ class NameServerTest {
     }
 
     @Test
-    void answersInTheSerialisationOfTheRequest() {
+    void respondsInSerializationOfRequest() {
         RemotingCommand request =
                 RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, Serialization.BINARY)
                         .add("topic", "OnlyA");
@@ -128,43 +129,43 @@ class NameServerTest {
     }
 
     @Test
-    void givesTheTopicFromWhichOthersAreMade() {
-        TopicRouteData route = body(ask(route("TBW102")), TopicRouteData.class);
+    void returnsTemplateTopicRoute() {
+        TopicRouteData route = body(call(route("TBW102")), TopicRouteData.class);
         assertEquals(7, route.getQueueDatas().get(0).getPerm());
     }
 
     @Test
     void withholdsTheTemplateRouteFromRocketMqClientsDuringAnElection() {
         registry.publish(replica(B, NODE_2, 1, 4));
-        assertEquals(ResponseCode.TOPIC_NOT_EXIST, ask(route("TBW102")).code());
-        assertEquals(ResponseCode.SUCCESS, ask(route("TBW102").add("watch", true)).code());
-        assertEquals(ResponseCode.SUCCESS, ask(route("T")).code());
+        assertEquals(ResponseCode.TOPIC_NOT_EXIST, call(route("TBW102")).code());
+        assertEquals(ResponseCode.SUCCESS, call(route("TBW102").add("watch", true)).code());
+        assertEquals(ResponseCode.SUCCESS, call(route("T")).code());
 
         registry.publish(replica(B, NODE_1, 0, 4));
-        assertEquals(ResponseCode.SUCCESS, ask(route("TBW102")).code());
+        assertEquals(ResponseCode.SUCCESS, call(route("TBW102")).code());
     }
 
     @Test
-    void refusesAnUnknownTopicAndSaysWhy() {
-        RemotingCommand response = ask(route("Nobody"));
+    void rejectsUnknownTopicWithReason() {
+        RemotingCommand response = call(route("Nobody"));
         assertEquals(ResponseCode.TOPIC_NOT_EXIST, response.code());
         assertTrue(String.valueOf(response.remark()).contains("'Nobody' is not known"));
     }
 
     @Test
     void routesClusterAndGroupNamesForCreateTopic() {
-        TopicRouteData ofGroup = body(ask(route("broker-b")), TopicRouteData.class);
+        TopicRouteData ofGroup = body(call(route("broker-b")), TopicRouteData.class);
         assertEquals(List.of("broker-b"), names(ofGroup));
         assertEquals(0, ofGroup.getQueueDatas().getFirst().getPerm() & 4, "not readable");
         String cluster = ofGroup.getBrokerDatas().getFirst().getCluster();
         assertEquals(
                 List.of("broker-a", "broker-b"),
-                names(body(ask(route(cluster)), TopicRouteData.class)));
+                names(body(call(route(cluster)), TopicRouteData.class)));
     }
 
     @Test
-    void givesARetryTopicBeforeAnyBrokerMadeIt() {
-        TopicRouteData route = body(ask(route("%RETRY%workers")), TopicRouteData.class);
+    void routesRetryTopicBeforeItIsCreated() {
+        TopicRouteData route = body(call(route("%RETRY%workers")), TopicRouteData.class);
         assertEquals(List.of("broker-a", "broker-b"), names(route));
         for (QueueData queues : route.getQueueDatas()) {
             assertEquals(1, queues.getReadQueueNums());
@@ -174,17 +175,17 @@ class NameServerTest {
     }
 
     @Test
-    void asksForTheTopicThatIsMissingOrTooLong() {
-        RemotingCommand missing = ask(request(RequestCode.GET_ROUTEINFO_BY_TOPIC));
+    void rejectsMissingOrOverlongTopicName() {
+        RemotingCommand missing = call(request(RequestCode.GET_ROUTEINFO_BY_TOPIC));
         assertEquals(ResponseCode.INVALID_PARAMETER, missing.code());
-        RemotingCommand tooLong = ask(route("T".repeat(391)));
+        RemotingCommand tooLong = call(route("T".repeat(391)));
         assertEquals(ResponseCode.INVALID_PARAMETER, tooLong.code());
     }
 
     @Test
-    void givesTheClusters() {
+    void returnsClusterInfo() {
         ClusterInfo info =
-                body(ask(request(RequestCode.GET_BROKER_CLUSTER_INFO)), ClusterInfo.class);
+                body(call(request(RequestCode.GET_BROKER_CLUSTER_INFO)), ClusterInfo.class);
         assertEquals(Set.of("broker-a", "broker-b"), info.getClusterAddrTable().get("C1"));
         assertEquals(
                 "127.0.0.1:10921",
@@ -209,33 +210,33 @@ class NameServerTest {
     }
 
     @Test
-    void givesTheMembersOfAGroup() {
+    void returnsGroupMembers() {
         RemotingCommand request =
                 request(RequestCode.GET_BROKER_MEMBER_GROUP)
                         .add("clusterName", "C1")
                         .add("brokerName", "broker-a");
         GetBrokerMemberGroupResponseBody members =
-                body(ask(request), GetBrokerMemberGroupResponseBody.class);
+                body(call(request), GetBrokerMemberGroupResponseBody.class);
         assertEquals(
                 Map.of(0L, "127.0.0.1:10911", 1L, "127.0.0.1:10921"),
                 members.getBrokerMemberGroup().getBrokerAddrs());
     }
 
     @Test
-    void takesAGroupOutOfProducersRoutesAndBack() {
+    void wipesAndRestoresWritePermission() {
         assertEquals(
                 "2",
-                ask(permission(RequestCode.WIPE_WRITE_PERM_OF_BROKER, "broker-a"))
+                call(permission(RequestCode.WIPE_WRITE_PERM_OF_BROKER, "broker-a"))
                         .requiredText("wipeTopicCount"));
         assertEquals(List.of(4, 6), permissions());
         assertEquals(
                 "2",
-                ask(permission(RequestCode.ADD_WRITE_PERM_OF_BROKER, "broker-a"))
+                call(permission(RequestCode.ADD_WRITE_PERM_OF_BROKER, "broker-a"))
                         .requiredText("addTopicCount"));
         assertEquals(List.of(6, 6), permissions());
         assertEquals(
                 ResponseCode.SYSTEM_ERROR,
-                ask(permission(RequestCode.WIPE_WRITE_PERM_OF_BROKER, "broker-x")).code());
+                call(permission(RequestCode.WIPE_WRITE_PERM_OF_BROKER, "broker-x")).code());
     }
 
     private static RemotingCommand permission(int code, String group) {
@@ -243,35 +244,35 @@ class NameServerTest {
     }
 
     private List<Integer> permissions() {
-        return body(ask(route("T")), TopicRouteData.class).getQueueDatas().stream()
+        return body(call(route("T")), TopicRouteData.class).getQueueDatas().stream()
                 .map(QueueData::getPerm)
                 .toList();
     }
 
     @Test
-    void keepsTheOrderOfQueuesThatAToolWrites() {
+    void storesOrderTopicConfig() {
         RemotingCommand put =
                 config(RequestCode.PUT_KV_CONFIG).add("value", "broker-a:8;broker-b:4");
-        assertEquals(ResponseCode.SUCCESS, ask(put).code());
+        assertEquals(ResponseCode.SUCCESS, call(put).code());
         assertEquals(
                 "broker-a:8;broker-b:4",
-                ask(config(RequestCode.GET_KV_CONFIG)).requiredText("value"));
+                call(config(RequestCode.GET_KV_CONFIG)).requiredText("value"));
         KVTable all =
                 body(
-                        ask(
+                        call(
                                 request(RequestCode.GET_KVLIST_BY_NAMESPACE)
                                         .add("namespace", "ORDER_TOPIC_CONFIG")),
                         KVTable.class);
         assertEquals(Map.of("T", "broker-a:8;broker-b:4"), all.getTable());
         assertEquals(
                 "broker-a:8;broker-b:4",
-                body(ask(route("T")), TopicRouteData.class).getOrderTopicConf());
-        assertEquals(ResponseCode.SUCCESS, ask(config(RequestCode.DELETE_KV_CONFIG)).code());
-        assertEquals(ResponseCode.QUERY_NOT_FOUND, ask(config(RequestCode.GET_KV_CONFIG)).code());
+                body(call(route("T")), TopicRouteData.class).getOrderTopicConf());
+        assertEquals(ResponseCode.SUCCESS, call(config(RequestCode.DELETE_KV_CONFIG)).code());
+        assertEquals(ResponseCode.QUERY_NOT_FOUND, call(config(RequestCode.GET_KV_CONFIG)).code());
     }
 
     @Test
-    void boundsTheConfigurationOfTools() {
+    void limitsKvConfigSize() {
         KvConfig config = new KvConfig();
         for (int i = 0; i < KvConfig.ENTRIES_MAX; i++) {
             config.put("n", "k" + i, "v");
@@ -289,23 +290,24 @@ class NameServerTest {
 
     @Test
     void showsItsSettingsAndRefusesToChangeThem() {
-        RemotingCommand settings = ask(request(RequestCode.GET_NAMESRV_CONFIG));
+        RemotingCommand settings = call(request(RequestCode.GET_NAMESRV_CONFIG));
         assertTrue(
                 new String(settings.bodyBytes(), StandardCharsets.UTF_8)
                         .contains("nameserver.port="));
         assertEquals(
-                ResponseCode.NO_PERMISSION, ask(request(RequestCode.UPDATE_NAMESRV_CONFIG)).code());
+                ResponseCode.NO_PERMISSION,
+                call(request(RequestCode.UPDATE_NAMESRV_CONFIG)).code());
     }
 
     @Test
-    void refusesWhatItDoesNotKnow() {
-        RemotingCommand response = ask(request(RequestCode.SEND_MESSAGE_V2));
+    void rejectsUnsupportedRequestCode() {
+        RemotingCommand response = call(request(RequestCode.SEND_MESSAGE_V2));
         assertEquals(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, response.code());
-        assertEquals(List.of("broker-a"), names(body(ask(route("OnlyA")), TopicRouteData.class)));
+        assertEquals(List.of("broker-a"), names(body(call(route("OnlyA")), TopicRouteData.class)));
     }
 
     @Test
-    void saysWhichPortIsTaken() {
+    void reportsPortInUse() {
         WaystationException taken =
                 assertThrows(WaystationException.class, () -> start(server.port()));
         assertTrue(
@@ -320,12 +322,12 @@ class NameServerTest {
                 new ClientZones("z1", () -> ZoneNetworks.NONE));
     }
 
-    private RemotingCommand ask(RemotingCommand request) {
+    private RemotingCommand call(RemotingCommand request) {
         return channel.call(request, TIMEOUT_MS).join();
     }
 
     private Set<String> topicsOf(RemotingCommand request) {
-        return body(ask(request), TopicList.class).getTopicList();
+        return body(call(request), TopicList.class).getTopicList();
     }
 
     private static RemotingCommand request(int code) {

@@ -38,14 +38,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Real members in one process; the brokers are real ports that answer. */
+/**
+ * Runs real Hazelcast members in one process. Each broker is a real port that responds to probes.
+ */
 class RouteExchangeTest {
     private static final String SECRET = "the secret of the test cluster";
-    private static final long WAIT_NS_MAX = 180_000_000_000L;
+    private static final long TIMEOUT_NS = 180_000_000_000L;
     private static final int FIRST_PORT = 20_000;
     private static final int PORTS = 12_000;
 
-    /** Concurrent tests never get the same port. */
+    /** A shared counter, so that concurrent tests never get the same port. */
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
@@ -53,7 +55,7 @@ class RouteExchangeTest {
     private final List<Server> servers = new ArrayList<>();
     private final List<String> members = new ArrayList<>();
 
-    /** A name server without its port, and the broker of its node. */
+    /** A name server without a client port, together with the broker of its node. */
     private final class Server implements AutoCloseable {
         final NodeId node;
         final RouteTable table = new RouteTable();
@@ -76,26 +78,26 @@ class RouteExchangeTest {
                                     port,
                                     () -> members,
                                     secret),
-                            new BrokerWatch(table, client, System::nanoTime));
+                            new BrokerFailureDetector(table, client, System::nanoTime));
         }
 
         void publish(GroupName group, Term term) {
             exchange.publish(new BrokerRoute("C", group, node, "z", 0, address(broker), term));
         }
 
-        /** The same with all topics that the group has. */
+        /** Publishes this node as the group's master, with all of the group's topics. */
         void publish(GroupName group, Term term, TopicRoute... topics) {
             publish(group, term);
             exchange.publishTopics(group, term, List.of(topics));
         }
 
-        /** Where the group's master is, as this name server answers. */
+        /** Returns the group's addresses in this name server's table, by broker id. */
         Map<Long, String> addresses(GroupName group) {
             GroupRoute known = table.groups().get(group);
             return known == null ? Map.of() : known.addresses();
         }
 
-        boolean knows(String topic, GroupName group) {
+        boolean hasTopic(String topic, GroupName group) {
             return table.queues(topic).containsKey(group);
         }
 
@@ -131,10 +133,13 @@ class RouteExchangeTest {
         for (int i = 0; i < 3; i++) {
             servers.add(new Server("node-" + (i + 1), port(i), SECRET));
         }
-        await(() -> servers.stream().allMatch(server -> server.exchange.membersSeen() == 3));
+        await(() -> servers.stream().allMatch(server -> server.exchange.reachableMembers() == 3));
     }
 
-    /** Below those that the kernel gives to outgoing connections, which are many here. */
+    /**
+     * Returns a free port below the kernel's ephemeral range, which outgoing connections use
+     * heavily.
+     */
     private static int freePort() {
         return IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS)
                 .limit(PORTS)
@@ -164,7 +169,7 @@ class RouteExchangeTest {
     }
 
     @Test
-    void allAnswerTheSame() {
+    void allNameServersConverge() {
         Server one = servers.get(0);
         Server two = servers.get(1);
         one.publish(A, term(1), topic("T", 4), topic("U", 4));
@@ -174,9 +179,9 @@ class RouteExchangeTest {
                         servers.stream()
                                 .allMatch(
                                         it ->
-                                                it.knows("T", A)
-                                                        && it.knows("U", A)
-                                                        && it.knows("T", B)
+                                                it.hasTopic("T", A)
+                                                        && it.hasTopic("U", A)
+                                                        && it.hasTopic("T", B)
                                                         && it.addresses(A).size() == 1
                                                         && it.addresses(B).size() == 1));
         for (Server server : servers) {
@@ -184,28 +189,28 @@ class RouteExchangeTest {
             assertEquals(Map.of(0L, address(one.broker)), server.addresses(A));
         }
         one.exchange.withdrawTopics(A, term(1), List.of("U"));
-        await(() -> servers.stream().noneMatch(it -> it.knows("U", A)));
+        await(() -> servers.stream().noneMatch(it -> it.hasTopic("U", A)));
     }
 
     @Test
-    void oneThatComesLateHearsEverything() throws IOException {
+    void lateJoinerReceivesAllRoutes() throws IOException {
         Server one = servers.get(0);
         one.publish(A, term(1), topic("T", 4));
         servers.remove(2).close();
-        await(() -> one.exchange.membersSeen() == 2);
+        await(() -> one.exchange.reachableMembers() == 2);
         Server late = new Server("node-3", port(2), SECRET);
         servers.add(late);
-        await(() -> late.knows("T", A) && late.addresses(A).size() == 1);
+        await(() -> late.hasTopic("T", A) && late.addresses(A).size() == 1);
     }
 
     @Test
-    void anOlderTermNeverComesBack() {
+    void ignoresRoutesOfOlderTerm() {
         Server old = servers.get(0);
         Server master = servers.get(1);
         old.publish(A, term(1), topic("Old", 4));
-        await(() -> servers.stream().allMatch(it -> it.knows("Old", A)));
+        await(() -> servers.stream().allMatch(it -> it.hasTopic("Old", A)));
         master.publish(A, term(2), topic("New", 4));
-        // The old one has not noticed and goes on saying that it is master.
+        // The old master has not noticed the election and keeps publishing itself as master.
         old.publish(A, term(1));
         Map<Long, String> expected = Map.of(0L, address(master.broker));
         await(
@@ -214,19 +219,19 @@ class RouteExchangeTest {
                                 .allMatch(
                                         it ->
                                                 it.addresses(A).equals(expected)
-                                                        && it.knows("New", A)
-                                                        && !it.knows("Old", A)));
+                                                        && it.hasTopic("New", A)
+                                                        && !it.hasTopic("Old", A)));
         old.exchange.publishTopics(A, term(1), List.of(topic("Late", 4)));
         old.publish(B, term(1));
         await(() -> servers.stream().allMatch(it -> it.addresses(B).size() == 1));
         for (Server server : servers) {
             assertEquals(expected, server.addresses(A));
-            assertTrue(!server.knows("Late", A), "what an old master says is not heard");
+            assertTrue(!server.hasTopic("Late", A), "topics of an old master are ignored");
         }
     }
 
     @Test
-    void aDeadBrokerGoesAndComesBackWithItsNode() throws IOException {
+    void removesDeadBrokerAndRestoresItOnRestart() throws IOException {
         Server dying = servers.remove(2);
         dying.publish(A, term(1));
         await(() -> servers.get(0).addresses(A).size() == 1);
@@ -239,60 +244,60 @@ class RouteExchangeTest {
     }
 
     @Test
-    void aBrokerThatAnswersStaysThoughItsNameServerIsGone() {
+    void keepsResponsiveBrokerWhoseNameServerIsDown() {
         Server mute = servers.remove(2);
         Server other = servers.get(0);
         mute.publish(A, term(1));
         await(() -> other.addresses(A).size() == 1);
-        long answered = mute.broker.address().getPort();
+        long brokerPort = mute.broker.address().getPort();
         mute.exchange.terminate();
-        await(() -> other.exchange.membersSeen() == 2);
-        // Silent for longer than any bound; each look asks it.
+        await(() -> other.exchange.reachableMembers() == 2);
+        // Wait longer than the heartbeat timeout, so that the broker is probed on every poll.
         long later = System.nanoTime() + 8_000_000_000L;
         await(() -> System.nanoTime() > later || other.addresses(A).isEmpty());
-        assertEquals(Map.of(0L, "127.0.0.1:" + answered), other.addresses(A));
+        assertEquals(Map.of(0L, "127.0.0.1:" + brokerPort), other.addresses(A));
         mute.broker.close();
         await(() -> other.addresses(A).isEmpty());
     }
 
     @Test
-    void oneThatIsCutOffAnswersFromWhatItKnewAndSendsItsClientsAway() {
+    void partitionedNameServerKeepsRoutesAndDisconnectsClients() {
         Server one = servers.get(0);
         Server other = servers.get(1);
         other.publish(A, term(1), topic("T", 4));
-        await(() -> one.knows("T", A));
-        AtomicInteger sentAway = new AtomicInteger();
-        one.exchange.whenCutOff(sentAway::incrementAndGet);
+        await(() -> one.hasTopic("T", A));
+        AtomicInteger disconnects = new AtomicInteger();
+        one.exchange.onPartition(disconnects::incrementAndGet);
         servers.get(2).exchange.terminate();
-        await(() -> one.exchange.membersSeen() == 2);
-        assertEquals(0, sentAway.get(), "two of three are no less than the others");
+        await(() -> one.exchange.reachableMembers() == 2);
+        assertEquals(0, disconnects.get(), "two of three are a majority");
         other.exchange.terminate();
-        await(() -> sentAway.get() > 0);
-        assertTrue(one.knows("T", A));
+        await(() -> disconnects.get() > 0);
+        assertTrue(one.hasTopic("T", A));
     }
 
     @Test
-    void aStrangerIsNotLetIn() throws IOException {
+    void rejectsMemberWithWrongSecret() throws IOException {
         Server one = servers.get(0);
         servers.remove(2).close();
-        await(() -> one.exchange.membersSeen() == 2);
+        await(() -> one.exchange.reachableMembers() == 2);
         one.publish(A, term(1));
-        try (Server stranger = new Server("node-3", port(2), "another secret altogether");
+        try (Server outsider = new Server("node-3", port(2), "another secret altogether");
                 Socket noise = new Socket(InetAddress.getLoopbackAddress(), port(0))) {
             noise.getOutputStream()
                     .write("HZCaced0005 is how Java begins".getBytes(StandardCharsets.US_ASCII));
-            stranger.publish(B, term(9));
-            assertTrue(ends(noise), "the connection is closed");
-            assertEquals(1, stranger.exchange.membersSeen());
-            // On a machine that stands still the two may lose sight of each other for a while.
-            await(() -> one.exchange.membersSeen() == 2);
-            assertTrue(stranger.addresses(A).isEmpty());
+            outsider.publish(B, term(9));
+            assertTrue(isClosedByPeer(noise), "the connection is closed");
+            assertEquals(1, outsider.exchange.reachableMembers());
+            // If the machine pauses, the two members may lose contact temporarily.
+            await(() -> one.exchange.reachableMembers() == 2);
+            assertTrue(outsider.addresses(A).isEmpty());
             assertTrue(one.addresses(B).isEmpty());
         }
     }
 
-    /** Whether it is closed or reset after whatever was still sent. */
-    private static boolean ends(Socket socket) {
+    /** Returns whether the peer closes or resets the connection, after any remaining data. */
+    private static boolean isClosedByPeer(Socket socket) {
         try {
             socket.getInputStream().readAllBytes();
             return true;
@@ -302,7 +307,7 @@ class RouteExchangeTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + WAIT_NS_MAX;
+        long deadline = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < deadline, "waited too long");
             LockSupport.parkNanos(5_000_000);

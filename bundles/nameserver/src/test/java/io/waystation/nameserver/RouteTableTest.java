@@ -31,7 +31,7 @@ import java.util.Random;
 class RouteTableTest {
     private final RouteTable table = new RouteTable();
     private final KvConfig config = new KvConfig();
-    private final RouteAnswers answers = new RouteAnswers(table, config);
+    private final RouteResponses responses = new RouteResponses(table, config);
 
     @Test
     void ignoresAMasterOfAnOlderTerm() {
@@ -41,7 +41,7 @@ class RouteTableTest {
     }
 
     @Test
-    void takesThePlaceFromAMasterThatHasNotSaidThatItLostIt() {
+    void newMasterReplacesDeposedMaster() {
         table.publish(replica(A, NODE_1, 0, 5));
         table.publish(replica(A, NODE_2, 0, 6));
         assertEquals(Map.of(0L, "127.0.0.1:10921"), addresses(A));
@@ -60,14 +60,14 @@ class RouteTableTest {
     }
 
     @Test
-    void ignoresTheFarewellOfAnOlderTerm() {
+    void ignoresWithdrawalOfOlderTerm() {
         table.publish(replica(A, NODE_1, 0, 5));
         table.withdraw(A, NODE_1, term(4));
         assertEquals(Map.of(0L, "127.0.0.1:10911"), addresses(A));
     }
 
     @Test
-    void remembersTheTermWhenTheLastReplicaIsGone() {
+    void keepsTermAfterLastReplicaIsWithdrawn() {
         table.publish(replica(A, NODE_1, 0, 5));
         table.withdraw(A, NODE_1, term(5));
         assertFalse(group(A).isLive());
@@ -78,7 +78,7 @@ class RouteTableTest {
     }
 
     @Test
-    void answersTheSameWhateverTheOrderOfTheCalls() {
+    void responseIsIndependentOfCallOrder() {
         List<Runnable> calls = new ArrayList<>();
         calls.add(() -> table.publish(replica(B, NODE_2, 0, 1)));
         calls.add(() -> table.publish(replica(B, NODE_1, 3, 1)));
@@ -95,26 +95,26 @@ class RouteTableTest {
             table.withdrawTopics(B, term(1), List.of("T", "U"));
             calls.forEach(Runnable::run);
             String all =
-                    text(answers.route("T", "z1"))
-                            + text(answers.clusters())
-                            + text(answers.topics());
+                    text(responses.route("T", "z1"))
+                            + text(responses.clusters())
+                            + text(responses.topics());
             first = first == null ? all : first;
             assertEquals(first, all, "order of seed " + seed);
         }
     }
 
     @Test
-    void keepsTheAnswerWhenTheSameIsPublishedAgain() {
+    void republishingDoesNotChangeResponse() {
         table.publish(replica(A, NODE_1, 0, 1));
         table.publishTopics(A, term(1), List.of(topic("T", 8)));
-        byte[] before = answers.route("T", "z1");
+        byte[] before = responses.route("T", "z1");
         table.publish(replica(A, NODE_1, 0, 1));
         table.publishTopics(A, term(1), List.of(topic("T", 8)));
-        assertArrayEquals(before, answers.route("T", "z1"));
+        assertArrayEquals(before, responses.route("T", "z1"));
     }
 
     @Test
-    void tellsAnUnknownTopicFromOneWhoseBrokerIsGone() {
+    void distinguishesUnknownTopicFromUnavailableBroker() {
         assertTrue(noRoute("T").contains("'T' is not known"));
         table.publish(replica(A, NODE_1, 0, 1));
         table.publishTopics(A, term(1), List.of(topic("T", 8)));
@@ -123,17 +123,17 @@ class RouteTableTest {
     }
 
     @Test
-    void givesARetryTopicOneRouteBeforeAndAfterABrokerMakesIt() {
+    void retryTopicRouteIsUnchangedByCreation() {
         table.publish(replica(A, NODE_1, 0, 1));
         table.publish(replica(B, NODE_2, 0, 1));
-        byte[] before = answers.route("%RETRY%g", "z1");
+        byte[] before = responses.route("%RETRY%g", "z1");
         assertTrue(text(before).contains("broker-a") && text(before).contains("broker-b"));
         table.publishTopics(B, term(1), List.of(topic("%RETRY%g", 1)));
-        assertArrayEquals(before, answers.route("%RETRY%g", "z1"));
+        assertArrayEquals(before, responses.route("%RETRY%g", "z1"));
     }
 
     @Test
-    void makesUpNoRetryTopicOnAGroupWithoutMaster() {
+    void noRetryTopicRouteWithoutMaster() {
         assertTrue(noRoute("%RETRY%g").contains("not known"));
         table.publish(replica(A, NODE_1, 1, 1));
         assertTrue(noRoute("%RETRY%g").contains("not known"));
@@ -143,14 +143,14 @@ class RouteTableTest {
     }
 
     @Test
-    void servesTenThousandTopicsMadeOneByOne() {
+    void servesTenThousandTopicsCreatedOneByOne() {
         table.publish(replica(A, NODE_1, 0, 1));
         for (int i = 0; i < 10_000; i++) {
             table.publishTopics(A, term(1), List.of(topic("topic-" + i, 8)));
             assertEquals(8, queues("topic-" + i).writeQueues());
         }
         assertEquals(10_000, table.topics().size());
-        assertTrue(text(answers.topics()).contains("\"topic-9999\""));
+        assertTrue(text(responses.topics()).contains("\"topic-9999\""));
     }
 
     private GroupRoute group(GroupName group) {
@@ -167,7 +167,7 @@ class RouteTableTest {
 
     private String noRoute(String topic) {
         WireException refused =
-                assertThrows(WireException.class, () -> answers.route(topic, "z1"), topic);
+                assertThrows(WireException.class, () -> responses.route(topic, "z1"), topic);
         assertEquals(17, refused.responseCode());
         return String.valueOf(refused.getMessage());
     }

@@ -6,7 +6,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.route.BrokerRoute;
 import io.waystation.spi.route.TopicRoute;
 
-/** What brokers of the tests publish. */
+/** Route fixtures for the name server tests. */
 final class Routes {
     static final GroupName A = new GroupName("broker-a");
     static final GroupName B = new GroupName("broker-b");

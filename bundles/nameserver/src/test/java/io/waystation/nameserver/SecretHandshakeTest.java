@@ -28,7 +28,7 @@ class SecretHandshakeTest {
         server.close();
     }
 
-    /** What the called side comes to; null when it is content. */
+    /** Runs the accepting side of the handshake. The future fails if it rejects the peer. */
     private CompletableFuture<Void> accepting(String secret) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -46,46 +46,46 @@ class SecretHandshakeTest {
     }
 
     @Test
-    void letsThroughWhoKnowsTheSecretAndLeavesTheStreamAlone() throws IOException {
-        CompletableFuture<Void> called = accepting("a secret of the cluster");
+    void acceptsPeerWithSecretAndConsumesNoExtraBytes() throws IOException {
+        CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             new SecretHandshake("a secret of the cluster").onConnect(socket);
             assertEquals(77, socket.getInputStream().read());
         }
-        called.join();
+        acceptor.join();
     }
 
     @Test
-    void refusesWhoDoesNot() throws IOException {
-        CompletableFuture<Void> called = accepting("a secret of the cluster");
+    void rejectsPeerWithWrongSecret() throws IOException {
+        CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             SecretHandshake other = new SecretHandshake("a guess");
             assertThrows(IOException.class, () -> other.onConnect(socket));
         }
-        Throwable failure = assertThrows(CompletionException.class, called::join).getCause();
+        Throwable failure = assertThrows(CompletionException.class, acceptor::join).getCause();
         assertInstanceOf(IOException.class, failure);
         assertTrue(String.valueOf(failure).contains("secret"), "says why");
     }
 
     @Test
-    void refusesWhoSendsBackWhatItGot() throws IOException {
-        CompletableFuture<Void> called = accepting("a secret of the cluster");
+    void rejectsReflectedChallenge() throws IOException {
+        CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             byte[] hello = socket.getInputStream().readNBytes(36);
             socket.getOutputStream().write(hello);
             byte[] proof = socket.getInputStream().readNBytes(32);
             socket.getOutputStream().write(proof);
-            assertThrows(CompletionException.class, called::join);
+            assertThrows(CompletionException.class, acceptor::join);
         }
     }
 
     @Test
-    void refusesWhoSpeaksSomethingElse() throws IOException {
-        CompletableFuture<Void> called = accepting("a secret of the cluster");
+    void rejectsUnknownProtocol() throws IOException {
+        CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write("HZCan't you see I am a member?".getBytes(StandardCharsets.US_ASCII));
-            assertThrows(CompletionException.class, called::join);
+            assertThrows(CompletionException.class, acceptor::join);
         }
     }
 }

@@ -29,17 +29,17 @@ class SharedEntryTest {
             new SharedEntry(term(7), 43, NODE_1, new Replica(replica(A, NODE_1, 0, 7), true));
 
     @Test
-    void isReadAsItWasWritten() {
+    void roundTrips() {
         assertEquals(topics, SharedEntry.decode(topics.encode()));
         assertEquals(route, SharedEntry.decode(route.encode()));
     }
 
     @Test
-    void refusesWhatIsNoEntry() {
+    void rejectsMalformedInput() {
         byte[] bytes = topics.encode();
         for (int length = 0; length < bytes.length; length++) {
-            byte[] cut = Arrays.copyOf(bytes, length);
-            assertThrows(WaystationException.class, () -> SharedEntry.decode(cut));
+            byte[] truncated = Arrays.copyOf(bytes, length);
+            assertThrows(WaystationException.class, () -> SharedEntry.decode(truncated));
         }
         Random random = new Random(1);
         for (int i = 0; i < 1000; i++) {
@@ -50,7 +50,7 @@ class SharedEntryTest {
     }
 
     @Test
-    void theNewerTermWinsThenTheLaterWord() {
+    void ordersByTermThenSequence() {
         SharedEntry later = new SharedEntry(term(7), 44, NODE_1, route.content());
         SharedEntry newTerm = new SharedEntry(term(8), 1, NODE_1, route.content());
         assertTrue(route.isNewerThan(null));

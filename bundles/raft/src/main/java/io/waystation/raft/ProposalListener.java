@@ -5,17 +5,17 @@ import io.waystation.spi.WaystationException;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Hears what became of a command. */
+/** Receives the outcome of a proposed command. */
 @FunctionalInterface
 @ConsumerType
 public interface ProposalListener {
 
     /**
-     * Called once, on any thread; must not block.
+     * Reports the outcome. Called once, on any thread; must not block.
      *
-     * @param index of the command, which is applied here; 0 on failure
-     * @param failure null when it is applied; else {@code RETRY}, and its message says whether the
-     *     command may still commit; {@code ERROR} when it cannot be taken at all
+     * @param index the index at which the command was applied on this member, or 0 on failure
+     * @param failure null if the command was applied. Otherwise {@code RETRY}, with a message that
+     *     states whether the command may still commit, or {@code ERROR} if the command is invalid
      */
     void done(long index, @Nullable WaystationException failure);
 }

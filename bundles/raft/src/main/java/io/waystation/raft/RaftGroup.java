@@ -11,45 +11,57 @@ import java.util.Set;
 /** This node's member of a Raft group. Thread-safe. */
 @ProviderType
 public interface RaftGroup extends AutoCloseable {
-    /** A command is at most this long. */
+    /** The maximum size of a command. */
     int COMMAND_BYTES_MAX = 8 << 20;
 
     /**
-     * Asks the group to commit a command; only its leader can. Never blocks.
+     * Proposes a command. It fails unless this member is the leader. Never blocks.
      *
-     * @param command from its position to its limit; copied before this returns
-     * @param done called once, on any thread, perhaps before this returns
+     * @param command the bytes from its position to its limit, which are copied before this method
+     *     returns
+     * @param done called once, on any thread, possibly before this method returns
      */
     void propose(ByteBuffer command, ProposalListener done);
 
     /**
-     * Whether this member leads, as its machine has been told. Another may lead already: only what
-     * is applied is known to all.
+     * Returns whether this member is the leader, as last reported to its state machine. The result
+     * may be stale: another member may have been elected, so only applied commands are
+     * authoritative.
      */
     boolean isLeader();
 
-    /** The member that leads, as far as this one knows; null while it knows of none. */
+    /** Returns the current leader, or null if this member knows of none. */
     @Nullable NodeId leader();
 
     /**
-     * Nodes whose members, learners too, can be reached and are known to have the log up to an
-     * index, this one among them; nobody while this one does not lead.
+     * Returns the nodes of the reachable members, including learners and this member, that are
+     * known to have the log up to the given index. The set is empty unless this member is the
+     * leader.
      */
     Set<NodeId> holding(long index);
 
-    /** As {@link RaftLog#members}. */
+    /** Returns the current membership; see {@link RaftLog#members}. */
     @Nullable RaftMembers members();
 
-    /** As {@link RaftLog#change}. */
+    /** Starts a membership change; see {@link RaftLog#changeMembers}. */
     void change(RaftMembers members);
 
-    /** Lets the member lead that has the most of the log; this one goes on when it does not. */
+    /**
+     * Transfers leadership to the member with the longest log. This member remains the leader if
+     * the transfer fails.
+     */
     void handOver();
 
-    /** A node has no member of this group; an election after a restart does not wait for it. */
+    /**
+     * Reports that a node has no member of this group, so that an election after a restart does not
+     * wait for it.
+     */
     void reportEmpty(NodeId node);
 
-    /** Takes no more part. The machine is not called any more on return; blocks for the disk. */
+    /**
+     * Stops this member. The state machine is not called after this method returns. Blocks on disk
+     * I/O.
+     */
     @Override
     void close();
 }

@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A member of a group.
+ * The options for opening this node's member of a Raft group.
  *
- * @param name of the group and of its channel between nodes: 1 to 64 letters, digits, {@code _ -};
- *     one member of a group on a node
- * @param self this node's member; the one that {@link RaftGroups#number} knows, where it knows one
- * @param founders with whom the group begins, this one among them; nobody: it joins one that has
- *     begun. Later its own log tells
- * @param folder of log, term, vote and snapshots; made when it is not there
+ * @param name the name of the group and of its transport channel: 1 to 64 letters, digits, {@code
+ *     _} or {@code -}. A node has at most one member of a group
+ * @param self this node's member; its number must match {@link RaftGroups#number} if that is
+ *     present
+ * @param founders the initial voters, including this member, or empty to join an existing group.
+ *     After the first start, the membership is read from the log
+ * @param directory the directory for the log, term, vote and snapshots; it is created if missing
  */
 public record RaftGroupOptions(
-        String name, RaftMember self, List<RaftMember> founders, Path folder, RaftTimes times) {
-    private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+        String name, RaftMember self, List<RaftMember> founders, Path directory, RaftTimes times) {
+    private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     public RaftGroupOptions {
         checkName(name);
@@ -27,7 +28,7 @@ public record RaftGroupOptions(
 
     static void checkName(String name) {
         Check.input(
-                LEGAL.matcher(name).matches(),
+                NAME_PATTERN.matcher(name).matches(),
                 "illegal name '%s' of a Raft group: 1-64 letters, digits, _ -",
                 name);
     }

@@ -10,29 +10,30 @@ import java.util.OptionalInt;
 public interface RaftGroups {
 
     /**
-     * Number of the member whose folder this is; empty when it is of none yet. Blocks for the disk;
-     * not while the member is open.
+     * Returns the member number that is stored in a directory, or empty if there is none yet.
+     * Blocks on disk I/O. Must not be called while the member is open.
      *
-     * @throws io.waystation.spi.WaystationException as {@link #open}
+     * @throws io.waystation.spi.WaystationException in the same cases as {@link #open}
      */
-    OptionalInt number(String name, Path folder);
+    OptionalInt number(String name, Path directory);
 
     /**
-     * Opens this node's member of a group and lets it take part. Blocks for the disk. The caller
-     * closes it.
+     * Opens and starts this node's member of a group. Blocks on disk I/O. The caller must close the
+     * member.
      *
-     * @throws io.waystation.spi.WaystationException {@code ERROR} when its folder cannot be used,
-     *     another has it open, or what it holds does not fit; {@code FATAL} when it is damaged
+     * @throws io.waystation.spi.WaystationException {@code ERROR} if the directory is unusable, is
+     *     already in use or has incompatible content; {@code FATAL} if it is damaged
      */
     RaftGroup open(RaftGroupOptions options, RaftStateMachine machine);
 
     /**
-     * Creates the files of a new group that starts from a machine's state instead of an empty log.
-     * Members that join later receive that state as a snapshot. Blocks for the disk. If it fails,
-     * delete the folder and call it again.
+     * Creates the files of a new group that starts from a state machine's state instead of an empty
+     * log. Members that join later receive that state as a snapshot. Blocks on disk I/O. If this
+     * method fails, delete the directory and call it again.
      *
-     * @param options with a folder that does not exist
-     * @param index of the last command that the machine has applied; positive
+     * @param options the member's options, whose directory must not exist
+     * @param index the index of the last command that the state machine has applied; must be
+     *     positive
      */
     void seed(RaftGroupOptions options, RaftStateMachine machine, long index);
 }

@@ -9,70 +9,78 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Map;
 import java.util.Set;
 
-/** This node's member of a group whose log is a log of batch records. Thread-safe. */
+/** This node's member of a Raft group that replicates a log of batch records. Thread-safe. */
 @ProviderType
 public interface RaftLog extends AutoCloseable {
 
     /**
-     * Asks the group to commit a record; only its leader can. Never blocks. Records of one term
-     * commit in the order of the calls, and none behind one that does not.
+     * Proposes a record. It fails unless this member is the leader. Never blocks. The records of
+     * one term commit in call order, and if one does not commit, no later one does.
      *
-     * @param term as {@link RaftLogListener#leaderStarted} gave it: proposed in another, nothing
-     *     happens
-     * @param record starts where the one before ends; copied before this returns
-     * @throws io.waystation.spi.WaystationException {@code RETRY} when it was not taken: nothing
-     *     was appended
+     * @param term the term from {@link RaftLogListener#leaderStarted}; the record is not appended
+     *     in any other term
+     * @param record must start at the end position of the previous record; it is copied before this
+     *     method returns
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if the record was rejected;
+     *     nothing was appended
      */
     void propose(long term, BatchRecord record);
 
-    /** The member that leads, as far as this one knows; null while it hears of none. */
+    /** Returns the current leader, or null if this member knows of none. */
     @Nullable NodeId leader();
 
     /**
-     * Voters that can be reached and are known to have the log up to an index, this one among them;
-     * nobody while this one does not lead.
+     * Returns the reachable voters, including this member, that are known to have the log up to the
+     * given index. The set is empty unless this member is the leader.
      */
-    Set<NodeId> holding(long index);
+    Set<NodeId> replicatedTo(long index);
 
     /**
-     * Up to which index each other member that can be reached is known to have the log, learners
-     * too; nobody while this one does not lead.
+     * Returns the match index of every other reachable member, including learners. The map is empty
+     * unless this member is the leader.
      */
     Map<NodeId, Long> followers();
 
     /**
-     * Returns the voters that this member waited for in vain after its restart, until they connect.
+     * Returns the voters for which this member's wait after a restart timed out. A voter is removed
+     * from the set when it connects.
      */
     Set<NodeId> missingAtElection();
 
-    /** Who belongs to the group; null while that changes, and while this one does not lead. */
+    /**
+     * Returns the current membership, or null if a change is in progress or this member is not the
+     * leader.
+     */
     @Nullable RaftMembers members();
 
     /**
-     * As leader, asks the group for other members; {@link #members} tells whether it came about.
-     * Does nothing while they change.
+     * Starts a membership change on the leader. Poll {@link #members} for the result. Does nothing
+     * while another change is in progress.
      *
-     * @param members one more or less than now, or one with a vote that had none
+     * @param members the new membership, which adds, removes or promotes exactly one member
      */
-    void change(RaftMembers members);
+    void changeMembers(RaftMembers members);
 
     /**
-     * Lets another member lead, once it has the whole log of this one, which proposes nothing
-     * meanwhile; if it does not within the time of an election, this one goes on in the same term.
-     * The listener is told of each. Does nothing unless this one leads.
+     * Transfers leadership as soon as the target has this member's entire log. This member accepts
+     * no proposals in the meantime. If the transfer does not complete within the election timeout,
+     * this member resumes as leader in the same term. The listener is notified of both the stop and
+     * the resumption. Does nothing unless this member is the leader.
      *
-     * @param to the member; null for the one that has the most
-     * @return whether it is tried
+     * @param to the target, or null for the member with the longest log
+     * @return whether the transfer was started
      */
     boolean handOver(@Nullable NodeId to);
 
     /**
-     * Whether this member stands for election when there is no leader. It does at first. To be
-     * handed over to is another matter.
+     * Sets whether this member becomes a candidate when there is no leader; the default is true.
+     * This does not affect a leadership transfer to this member.
      */
-    void stand(boolean isStanding);
+    void setElectable(boolean isElectable);
 
-    /** Takes no more part; the listener is not called any more on return. Blocks for the disk. */
+    /**
+     * Stops this member. The listener is not called after this method returns. Blocks on disk I/O.
+     */
     @Override
     void close();
 }

@@ -5,61 +5,70 @@ import io.waystation.spi.WaystationException;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Hears from a member. Called on threads of the group; must not block. */
+/**
+ * Receives the events of a {@link RaftLog}. The methods are called on the group's threads and must
+ * not block, unless stated otherwise.
+ */
 @ConsumerType
 public interface RaftLogListener {
 
-    /** Frames up to an index are committed, and in this log. Ascending. */
+    /**
+     * Called when all frames up to the given index are committed and in the local log. The index
+     * increases with each call.
+     */
     void committed(long index);
 
     /**
-     * This member leads in a term. Its whole log is committed, and {@link #committed} was called
-     * for all of it. In the same term again when nobody took over from it.
+     * Called when this member becomes the leader. Its entire log is committed and has been reported
+     * through {@link #committed}. Called again with the same term after a failed leadership
+     * transfer.
      */
     void leaderStarted(long term);
 
     /**
-     * This member no longer leads. No fence: another may have started before this was told. What
-     * was proposed commits or not.
+     * Called when this member stops being the leader. This is not a fence: another leader may have
+     * started before this call. Pending proposals may or may not commit.
      */
     void leaderStopped();
 
     /**
-     * Whether the listener acts on the last {@link #leaderStarted} and {@link #leaderStopped}. What
-     * it proposes before that is not taken: after a hand-over that failed it may be of the right
-     * term and not fit the log. Called by {@link RaftLog#propose}.
+     * Returns whether the listener has processed the latest {@link #leaderStarted} and {@link
+     * #leaderStopped} calls. {@link RaftLog#propose} calls this method and rejects the record if it
+     * returns false, because after a failed leadership transfer a stale proposal can have the
+     * current term but not continue the log.
      */
     boolean isUpToDate();
 
-    /** Another member leads, in a term. */
+    /** Called when this member starts to follow a leader in the given term. */
     void following(NodeId leader, long term);
 
     /**
-     * The leader no longer keeps what this member lacks, or has other frames than this member
-     * applied before the group began: it gets nothing more. A copy of another member's log and
-     * state can take the place of this one's, under another number. Told again and again while it
-     * is so.
+     * Called repeatedly while this member cannot catch up: the leader has trimmed frames that it
+     * needs, or the leader's log conflicts with frames that it has applied. The member receives no
+     * more frames. It must be rebuilt from another member's log and state, under a new member
+     * number.
      */
-    void behind(NodeId leader);
+    void rebuildRequired(NodeId leader);
 
     /**
-     * Frames that may have been acknowledged are cut off, since the group has something else there:
-     * they are older than the group, or the leader was elected without this member after a restart.
-     * It is there still; cut off when this returns. May block.
+     * Called before frames that may have been acknowledged are discarded because they conflict with
+     * the leader's log. Either they predate the group, or the leader was elected without this
+     * member after a restart. The frames remain readable until this method returns. May block.
      *
-     * @param lastIndexKept of the log
-     * @throws WaystationException when it must not be cut off: this member fails then
+     * @param lastIndexKept the last index that remains in the log
+     * @throws WaystationException if the frames must not be discarded; this member then fails
      */
-    void cutting(long lastIndexKept);
+    void beforeTruncate(long lastIndexKept);
 
     /**
-     * The leader lacks frames that this member has committed in this group: it was elected from
-     * older disks. Called once, between {@link #cutting} and {@link #behind}.
+     * Called when the leader lacks frames that this member has committed in this group, because it
+     * was elected from outdated disks. Called once, between {@link #beforeTruncate} and {@link
+     * #rebuildRequired}.
      */
-    default void ahead(NodeId leader) {
-        // The rebuild does not depend on it.
+    default void aheadOfLeader(NodeId leader) {
+        // This notification is optional, because the rebuild does not depend on it.
     }
 
-    /** This member can take no more part. */
+    /** Called when this member has stopped after a fatal error. */
     void failed(WaystationException cause);
 }

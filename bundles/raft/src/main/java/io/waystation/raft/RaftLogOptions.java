@@ -8,25 +8,26 @@ import io.waystation.spi.log.MessageLog;
 import java.util.List;
 
 /**
- * A member whose log somebody else owns. What others have written there before the group began
- * counts as far as it is known to be committed; the rest is cut off where the group has something
- * else.
+ * The options for a Raft member whose log the caller owns. Frames that were written before the
+ * group started are kept up to the known commit index. Later ones are truncated if they conflict
+ * with the leader's log.
  *
- * @param name of the group, as in {@link RaftGroupOptions}; one that such a group has can be used
- *     again
- * @param self this node's member, as {@link RaftLogs#number} knows it; where the log is of none
- *     yet, number 0 begins a group, and another one joins one that has begun
- * @param voters with whom the group begins; later the log tells
- * @param since all terms of the group are later; {@link Term#NONE} where it began with its log. A
- *     group of another time is another group, also with the same name
- * @param committedIndex up to which the log was known to be committed before the group began
- * @param log forces to the device what it calls durable
+ * @param name the group name, as in {@link RaftGroupOptions}; it may equal the name of a {@link
+ *     RaftGroup}
+ * @param self this node's member, whose number must match {@link RaftLogs#memberNumber}. If the log
+ *     has no member number yet, 0 founds a group and any other number joins an existing one
+ * @param voters the initial voters; after the first start, the membership is read from the log
+ * @param baseTerm the base term, which all terms of the group exceed, or {@link Term#NONE} if the
+ *     group started with its log. Groups with different base terms are distinct, even if they have
+ *     the same name
+ * @param committedIndex the known commit index from before the group started
+ * @param log the log, which must fsync frames before it reports them as durable
  */
 public record RaftLogOptions(
         String name,
         RaftMember self,
         List<NodeId> voters,
-        Term since,
+        Term baseTerm,
         long committedIndex,
         MessageLog log,
         RaftTimes times) {

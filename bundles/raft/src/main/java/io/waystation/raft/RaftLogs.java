@@ -7,26 +7,27 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.OptionalInt;
 
-/** Runs Raft on logs that somebody else owns. Thread-safe. */
+/** Runs Raft on logs that the caller owns. Thread-safe. */
 @ProviderType
 public interface RaftLogs {
 
     /**
-     * The {@linkplain RaftMember#number number} of the member that a log is of; empty when it is of
-     * none yet: then it has agreed to nothing.
+     * Returns the {@linkplain RaftMember#number member number} that is stored with a log. It is
+     * empty if the log has never been part of the group, and so has neither voted nor acknowledged
+     * entries.
      *
-     * @param since of the group, as in {@link RaftLogOptions}
+     * @param baseTerm the group's base term, as in {@link RaftLogOptions}
      */
-    OptionalInt number(MessageLog log, Term since);
+    OptionalInt memberNumber(MessageLog log, Term baseTerm);
 
-    /** Whether the member that a log is of has ever voted, or heard of a vote. */
+    /** Returns whether the log's member has ever voted or seen an election term. */
     boolean hasVoted(MessageLog log);
 
     /**
-     * Opens this node's member of a group and lets it take part; from then on it is the log's only
-     * writer. Blocks for the disk. The caller closes it, before the log.
+     * Opens and starts this node's member of a group, which becomes the log's only writer. Blocks
+     * on disk I/O. The caller must close the member before it closes the log.
      *
-     * @throws io.waystation.spi.WaystationException {@code ERROR} when what the log holds was not
+     * @throws io.waystation.spi.WaystationException {@code ERROR} if the log's content was not
      *     written by a member of such a group
      */
     RaftLog open(RaftLogOptions options, RaftLogListener listener);

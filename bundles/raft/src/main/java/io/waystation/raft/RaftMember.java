@@ -4,11 +4,11 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 
 /**
- * A member of a group. A node that has lost its log has forgotten what it agreed to, and is another
- * member from then on.
+ * A member of a Raft group. A node that has lost its log has also lost its votes and
+ * acknowledgements, so it must rejoin as a different member.
  *
- * @param number tells it from others that its node was before; 0 for those with which a group
- *     begins
+ * @param number distinguishes this member from earlier members on the same node; 0 for the group's
+ *     founders
  */
 public record RaftMember(NodeId node, int number) {
     public RaftMember {

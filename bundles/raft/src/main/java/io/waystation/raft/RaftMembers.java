@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Who belongs to a group; one member of a node at the most.
+ * The membership of a Raft group. Each node has at most one member.
  *
- * @param voters elect and commit
- * @param learners get the log
+ * @param voters the members that count in elections and commits
+ * @param learners the members that only receive the log
  */
 public record RaftMembers(Set<RaftMember> voters, Set<RaftMember> learners) {
     public RaftMembers {
@@ -22,7 +22,7 @@ public record RaftMembers(Set<RaftMember> voters, Set<RaftMember> learners) {
         return Stream.concat(voters.stream(), learners.stream());
     }
 
-    /** Whether a node has a member among them. */
+    /** Returns whether the node has a member in this group. */
     public boolean include(NodeId node) {
         return all().anyMatch(member -> member.node().equals(node));
     }
@@ -31,7 +31,7 @@ public record RaftMembers(Set<RaftMember> voters, Set<RaftMember> learners) {
         return new RaftMembers(voters, with(learners, member));
     }
 
-    /** The same with a learner that has a vote from now on. */
+    /** Returns a copy in which the given learner is promoted to a voter. */
     public RaftMembers withVoter(RaftMember member) {
         return new RaftMembers(with(voters, member), without(learners, member));
     }

@@ -9,40 +9,49 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * What a group decides about: all its members call theirs with the same commands in the same order.
- * Called on one thread of the group, one call after another; what it does delays all that follows.
+ * The replicated state machine of a Raft group. Every member applies the same commands in the same
+ * order. All methods are called sequentially on one thread of the group, so a slow call delays all
+ * later ones.
  */
 @ConsumerType
 public interface RaftStateMachine {
 
     /**
-     * Takes a committed command. After a start, commands behind the last snapshot come again: a
-     * machine that keeps its own applied index skips those that it has.
+     * Applies a committed command. After a restart, the commands since the last snapshot are
+     * replayed, so a state machine that persists its own applied index must skip those that it has
+     * already applied.
      *
-     * @param index ascending; not every index is a command's
-     * @param command valid until this returns
+     * @param index the log index, which increases but may have gaps
+     * @param command valid only until this method returns
      */
     void apply(long index, ByteBuffer command);
 
-    /** This member leads in a term; everything from before is applied. */
+    /**
+     * Called when this member becomes the leader, after all commands of earlier terms have been
+     * applied.
+     */
     void leaderStarted(long term);
 
     /**
-     * This member no longer leads. No fence: another may have started before this was told. Its
-     * commands still commit or not.
+     * Called when this member stops being the leader. This is not a fence: another leader may have
+     * started before this call. Pending commands may or may not commit.
      */
     void leaderStopped();
 
     /**
-     * Writes the state as of the last applied command.
+     * Writes a snapshot of the state as of the last applied command.
      *
-     * @param folder empty; holds only files on return, no folders. They are forced by the caller
+     * @param directory an empty directory, in which only files may be created, not subdirectories.
+     *     The caller fsyncs them
      */
-    void saveSnapshot(Path folder) throws IOException;
+    void saveSnapshot(Path directory) throws IOException;
 
-    /** Replaces the state by a snapshot: at the start, and when this member was far behind. */
-    void loadSnapshot(Path folder) throws IOException;
+    /**
+     * Replaces the state with a snapshot. Called at startup, and when this member has fallen too
+     * far behind the leader.
+     */
+    void loadSnapshot(Path directory) throws IOException;
 
-    /** This member can take no more part: its disk or its machine has failed. */
+    /** Called when this member has stopped because its disk or its state machine failed. */
     void failed(WaystationException cause);
 }

@@ -3,23 +3,23 @@ package io.waystation.raft;
 import io.waystation.spi.Check;
 
 /**
- * How patient a member is. A leader that is gone is noticed after electionTimeoutMs to
- * electionTimeoutMs + electionDelayMs; the first whose time is over asks for votes, and the delay
- * keeps two from asking at once. A leader sends a sign of life every tenth of electionTimeoutMs,
- * and one that a majority has not answered for electionTimeoutMs steps down.
+ * The timeouts of a Raft member. A follower starts an election when it has had no heartbeat for
+ * {@code electionTimeoutMs} plus a random delay of up to {@code electionDelayMs}, which prevents
+ * split votes. A leader sends a heartbeat every tenth of {@code electionTimeoutMs}, and steps down
+ * if no majority has responded for {@code electionTimeoutMs}.
  *
- * @param electionTimeoutMs 100 to 60,000
- * @param electionDelayMs the random part, 10 to 60,000
- * @param snapshotIntervalS how often a snapshot is made, if there was something to apply, 1 to
- *     86,400; the log before the last but one is trimmed
- * @param headStartS for how long after its start a member lets the others stand first when the
- *     leader's connection is gone, 0 to 3,600: what it does for the first time takes it long
+ * @param electionTimeoutMs the election timeout, 100 to 60,000
+ * @param electionDelayMs the maximum random delay, 10 to 60,000
+ * @param snapshotIntervalS the interval between snapshots, 1 to 86,400. A snapshot is taken only if
+ *     something was applied, and the log is then trimmed up to the previous snapshot
+ * @param warmUpS the warm-up period after startup, 0 to 3,600. During this period the member is
+ *     slow, so it lets others become candidates first when the connection to the leader closes
  */
 public record RaftTimes(
-        int electionTimeoutMs, int electionDelayMs, int snapshotIntervalS, int headStartS) {
+        int electionTimeoutMs, int electionDelayMs, int snapshotIntervalS, int warmUpS) {
     /**
-     * A leader that is gone is noticed in 0.7 to 1.1 s: in the median 0.8 s with two that wait. A
-     * member that the host leaves alone for half a second causes no election.
+     * The default timeouts. A failed leader is detected in 0.7 to 1.1 s, with a median of 0.8 s for
+     * two followers. A pause of half a second causes no election.
      */
     public static final RaftTimes DEFAULT = new RaftTimes(700, 400, 600, 20);
 
@@ -30,7 +30,7 @@ public record RaftTimes(
         check("electionTimeoutMs", electionTimeoutMs, 100, 60_000);
         check("electionDelayMs", electionDelayMs, 10, 60_000);
         check("snapshotIntervalS", snapshotIntervalS, 1, 86_400);
-        check("headStartS", headStartS, 0, 3600);
+        check("headStartS", warmUpS, 0, 3600);
     }
 
     private static void check(String name, int value, int min, int max) {

@@ -16,10 +16,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Transports of nodes in one process; a node can be cut off. One thread for each node. */
+/**
+ * An in-memory network of node transports, in which a node can be partitioned. Each node has one
+ * I/O thread.
+ */
 public final class MemoryNetwork implements AutoCloseable {
     private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
-    private final Set<NodeId> cutOff = ConcurrentHashMap.newKeySet();
+    private final Set<NodeId> partitioned = ConcurrentHashMap.newKeySet();
 
     public NodeTransport transport(NodeId id) {
         return node(id);
@@ -29,32 +32,32 @@ public final class MemoryNetwork implements AutoCloseable {
         return nodes.computeIfAbsent(id, Node::new);
     }
 
-    /** Nothing comes from a node or to it any more; what was under way is lost. */
-    public void cut(NodeId id) {
-        if (cutOff.add(id)) {
-            node(id).ends.values().forEach(end -> end.tellPeers(false));
+    /** Partitions a node from all others. Messages in flight are lost. */
+    public void partition(NodeId id) {
+        if (partitioned.add(id)) {
+            node(id).ends.values().forEach(end -> end.notifyPeers(false));
         }
     }
 
     public void heal(NodeId id) {
-        if (cutOff.remove(id)) {
-            node(id).ends.values().forEach(end -> end.tellPeers(true));
+        if (partitioned.remove(id)) {
+            node(id).ends.values().forEach(end -> end.notifyPeers(true));
         }
     }
 
-    /** The others hear late that a node was connected to them. */
-    public void tellLate(NodeId id) {
+    /** Delivers a stale connection event for the given node to all other nodes. */
+    public void deliverStaleConnect(NodeId id) {
         for (Node other : nodes.values()) {
             other.ends.values().stream()
                     .filter(end -> !other.id.equals(id))
-                    .forEach(end -> end.tell(id, true));
+                    .forEach(end -> end.notifyListener(id, true));
         }
     }
 
-    /** Another node's end of a channel, if it is open and can be reached. */
-    private @Nullable End reached(End from, NodeId to) {
+    /** Returns another node's end of the channel, or null if it is closed or unreachable. */
+    private @Nullable Endpoint reachableEndpoint(Endpoint from, NodeId to) {
         Node target = nodes.get(to);
-        boolean isLinked = !cutOff.contains(from.node.id) && !cutOff.contains(to);
+        boolean isLinked = !partitioned.contains(from.node.id) && !partitioned.contains(to);
         return isLinked && target != null ? target.ends.get(from.name) : null;
     }
 
@@ -66,7 +69,7 @@ public final class MemoryNetwork implements AutoCloseable {
     private final class Node implements NodeTransport {
         private final NodeId id;
         private final ExecutorService io;
-        private final Map<String, End> ends = new ConcurrentHashMap<>();
+        private final Map<String, Endpoint> ends = new ConcurrentHashMap<>();
 
         Node(NodeId id) {
             this.id = id;
@@ -87,43 +90,44 @@ public final class MemoryNetwork implements AutoCloseable {
 
         @Override
         public NodeChannel open(String name, ChannelListener listener) {
-            End end = new End(this, name, listener);
+            Endpoint end = new Endpoint(this, name, listener);
             ends.put(name, end);
-            end.tellPeers(true);
+            end.notifyPeers(true);
             return end;
         }
     }
 
-    private final class End implements NodeChannel {
+    private final class Endpoint implements NodeChannel {
         private final Node node;
         private final String name;
         private final ChannelListener listener;
 
-        End(Node node, String name, ChannelListener listener) {
+        Endpoint(Node node, String name, ChannelListener listener) {
             this.node = node;
             this.name = name;
             this.listener = listener;
         }
 
-        /** Tells both ends of each pair that there is a connection, or that it is gone. */
-        void tellPeers(boolean isThere) {
+        /** Notifies both ends of each connection that it was established or lost. */
+        void notifyPeers(boolean isConnected) {
             for (Node other : nodes.values()) {
-                End peer = other == node ? null : other.ends.get(name);
-                boolean isTold = peer != null && (!isThere || reached(this, other.id) != null);
-                if (peer != null && isTold) {
-                    tell(other.id, isThere);
-                    peer.tell(node.id, isThere);
+                Endpoint peer = other == node ? null : other.ends.get(name);
+                boolean shouldNotify =
+                        peer != null && (!isConnected || reachableEndpoint(this, other.id) != null);
+                if (peer != null && shouldNotify) {
+                    notifyListener(other.id, isConnected);
+                    peer.notifyListener(node.id, isConnected);
                 }
             }
         }
 
-        private void tell(NodeId peer, boolean isThere) {
+        private void notifyListener(NodeId peer, boolean isConnected) {
             node.io.execute(
                     () -> {
                         if (node.ends.get(name) != this) {
                             return;
                         }
-                        if (isThere) {
+                        if (isConnected) {
                             listener.connected(peer);
                         } else {
                             listener.disconnected(peer);
@@ -133,14 +137,14 @@ public final class MemoryNetwork implements AutoCloseable {
 
         @Override
         public boolean send(NodeId to, ByteBuffer message) {
-            End target = reached(this, to);
+            Endpoint target = reachableEndpoint(this, to);
             if (target == null) {
                 return false;
             }
             ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
             target.node.io.execute(
                     () -> {
-                        if (reached(this, to) == target) {
+                        if (reachableEndpoint(this, to) == target) {
                             target.listener.received(node.id, copy.asReadOnlyBuffer());
                         }
                     });
@@ -149,16 +153,16 @@ public final class MemoryNetwork implements AutoCloseable {
 
         @Override
         public boolean isConnected(NodeId peer) {
-            return reached(this, peer) != null;
+            return reachableEndpoint(this, peer) != null;
         }
 
         @Override
         public void close() {
             node.ends.remove(name, this);
-            tellPeers(false);
-            Future<?> underWay = node.io.submit(() -> {});
+            notifyPeers(false);
+            Future<?> drained = node.io.submit(() -> {});
             try {
-                underWay.get();
+                drained.get();
             } catch (InterruptedException | ExecutionException stopping) {
                 throw new IllegalStateException(stopping);
             }

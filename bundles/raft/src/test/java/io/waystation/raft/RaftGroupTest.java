@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.raft.Members.Member;
+import io.waystation.raft.RaftGroupCluster.Member;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -20,27 +20,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What a group promises, with one member and with three. */
+/** Tests the guarantees of a {@link RaftGroup} with one member and with three. */
 class RaftGroupTest {
     private static final RaftTimes NO_SNAPSHOTS = new RaftTimes(700, 400, 86_400, 0);
 
     @Test
-    void commitsAlone(@TempDir Path folder) {
+    void commitsWithSingleMember(@TempDir Path directory) {
         List<String> committed = new ArrayList<>();
-        try (Members members = new Members(folder, 1, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 1, NO_SNAPSHOTS)) {
             commit(members, committed, 10);
             assertEquals(committed, members.leader().machine().commands());
         }
-        try (Members again = new Members(folder, 1, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster again = new RaftGroupCluster(directory, 1, NO_SNAPSHOTS)) {
             commit(again, committed, 10);
             assertEquals(committed, again.leader().machine().commands());
         }
     }
 
     @Test
-    void goesOnWithoutTheLeaderAndAfterARestartOfAll(@TempDir Path folder) {
+    void survivesLeaderLossAndFullRestart(@TempDir Path directory) {
         List<String> committed = new ArrayList<>();
-        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             commit(members, committed, 20);
             Member first = members.leader();
             members.close(first.id());
@@ -48,7 +48,7 @@ class RaftGroupTest {
             members.open(first.id());
             awaitAll(members, committed);
         }
-        try (Members again = new Members(folder, 3, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster again = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             commit(again, committed, 5);
             awaitAll(again, committed);
         }
@@ -57,9 +57,9 @@ class RaftGroupTest {
     @Test
     @Tag("full")
     @Tag("storage")
-    void anOlderDiskAndALaggingMemberDoNotUndoCommands(@TempDir Path folder) throws Exception {
+    void anOlderDiskAndALaggingMemberDoNotUndoCommands(@TempDir Path directory) throws Exception {
         List<String> committed = new ArrayList<>();
-        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             List<NodeId> ids = members.ids();
             commit(members, committed, 5);
             awaitAll(members, committed);
@@ -76,7 +76,7 @@ class RaftGroupTest {
             members.open(ids.get(0));
             members.open(ids.get(1));
             long sinceNs = System.nanoTime();
-            Members.await(
+            RaftGroupCluster.await(
                     () -> {
                         assertEquals(
                                 0,
@@ -92,13 +92,13 @@ class RaftGroupTest {
     }
 
     @Test
-    void leaderThatIsCutOffCommitsNothing(@TempDir Path folder) {
+    void partitionedLeaderCommitsNothing(@TempDir Path directory) {
         List<String> committed = new ArrayList<>();
-        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             commit(members, committed, 5);
             Member old = members.leader();
-            members.network().cut(old.id());
-            WaystationException failure = Members.tryCommit(old, "of the old leader");
+            members.network().partition(old.id());
+            WaystationException failure = RaftGroupCluster.tryCommit(old, "of the old leader");
             assertNotNull(failure);
             assertEquals(Category.RETRY, failure.category());
             commit(members, committed, 5);
@@ -108,38 +108,40 @@ class RaftGroupTest {
     }
 
     @Test
-    void memberFarBehindGetsASnapshot(@TempDir Path folder) {
+    void memberFarBehindGetsASnapshot(@TempDir Path directory) {
         List<String> committed = new ArrayList<>();
-        try (Members members = new Members(folder, 3, new RaftTimes(700, 400, 1, 0))) {
+        try (RaftGroupCluster members =
+                new RaftGroupCluster(directory, 3, new RaftTimes(700, 400, 1, 0))) {
             commit(members, committed, 5);
             awaitAll(members, committed);
             NodeId behind = follower(members);
             members.close(behind);
-            // The log is kept from the last snapshot but one, and cut when that is done.
+            // Several snapshots are needed, because each one trims the log only up to the previous
+            // snapshot.
             for (int i = 0; i < 4; i++) {
                 List<Integer> before = saves(members);
                 commit(members, committed, 2);
                 awaitSnapshots(members, before);
             }
             commit(members, committed, 2);
-            // Nothing reaches it before its own snapshot was counted.
-            members.network().cut(behind);
-            Member back = members.open(behind);
-            int loadsAtStart = back.machine().loads();
+            // Keep the member partitioned until the loading of its own snapshot has been counted.
+            members.network().partition(behind);
+            Member restarted = members.open(behind);
+            int loadsAtStart = restarted.machine().loads();
             members.network().heal(behind);
             awaitAll(members, committed);
-            assertTrue(back.machine().loads() > loadsAtStart);
+            assertTrue(restarted.machine().loads() > loadsAtStart);
         }
-        try (Members again = new Members(folder, 3, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster again = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             commit(again, committed, 2);
             awaitAll(again, committed);
         }
     }
 
     @Test
-    void memberThatLostItsFolderGetsAllAgain(@TempDir Path folder) throws IOException {
+    void memberWithLostDirectoryCatchesUp(@TempDir Path directory) throws IOException {
         List<String> committed = new ArrayList<>();
-        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             commit(members, committed, 5);
             NodeId wiped = follower(members);
             members.close(wiped);
@@ -151,17 +153,18 @@ class RaftGroupTest {
     }
 
     @Test
-    void memberThatHasJustStartedLetsOthersLead(@TempDir Path folder) {
-        RaftTimes lettingOthersLead = new RaftTimes(700, 5000, 86_400, 3600);
-        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
+    void warmingUpMemberYieldsElection(@TempDir Path directory) {
+        RaftTimes longWarmUp = new RaftTimes(700, 5000, 86_400, 3600);
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
             for (int round = 0; round < 5; round++) {
                 NodeId leader = members.leader().id();
                 NodeId started = follower(members);
                 members.close(started);
-                members.open(started, lettingOthersLead);
-                Members.await(() -> isKnownToAll(leader, members), () -> "all follow " + leader);
-                members.network().cut(leader);
-                assertNotEquals(started, members.leaderBut(leader), "round " + round);
+                members.open(started, longWarmUp);
+                RaftGroupCluster.await(
+                        () -> isKnownToAll(leader, members), () -> "all follow " + leader);
+                members.network().partition(leader);
+                assertNotEquals(started, members.leaderOtherThan(leader), "round " + round);
                 members.network().heal(leader);
                 members.close(started);
                 members.open(started, NO_SNAPSHOTS);
@@ -170,25 +173,25 @@ class RaftGroupTest {
     }
 
     @Test
-    void tellsWhoLeads(@TempDir Path folder) {
-        try (Members members = new Members(folder, 3, NO_SNAPSHOTS)) {
-            Members.await(
+    void allMembersReportTheLeader(@TempDir Path directory) {
+        try (RaftGroupCluster members = new RaftGroupCluster(directory, 3, NO_SNAPSHOTS)) {
+            RaftGroupCluster.await(
                     () -> members.all().stream().anyMatch(it -> isKnownToLead(it, members)),
                     () -> "everybody knows the leader");
         }
     }
 
-    private static boolean isKnownToLead(Member leader, Members members) {
+    private static boolean isKnownToLead(Member leader, RaftGroupCluster members) {
         return leader.group().isLeader()
                 && leader.machine().term() > 0
                 && isKnownToAll(leader.id(), members);
     }
 
-    private static boolean isKnownToAll(NodeId leader, Members members) {
+    private static boolean isKnownToAll(NodeId leader, RaftGroupCluster members) {
         return members.all().stream().allMatch(it -> leader.equals(it.group().leader()));
     }
 
-    private static void commit(Members members, List<String> committed, int count) {
+    private static void commit(RaftGroupCluster members, List<String> committed, int count) {
         for (int i = 0; i < count; i++) {
             String command = "command " + committed.size();
             members.commit(command);
@@ -196,29 +199,35 @@ class RaftGroupTest {
         }
     }
 
-    private static NodeId follower(Members members) {
+    private static NodeId follower(RaftGroupCluster members) {
         NodeId leader = members.leader().id();
         return members.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
     }
 
-    private static List<Integer> saves(Members members) {
+    private static List<Integer> saves(RaftGroupCluster members) {
         return members.all().stream().map(it -> it.machine().saves()).toList();
     }
 
-    /** A member makes none unless there was something to apply. */
-    private static void awaitSnapshots(Members members, List<Integer> before) {
+    /**
+     * Waits until every member has taken another snapshot. A member takes one only if it has
+     * applied new commands.
+     */
+    private static void awaitSnapshots(RaftGroupCluster members, List<Integer> before) {
         for (int i = 0; i < before.size(); i++) {
             int savesBefore = before.get(i);
             Member member = members.all().get(i);
-            Members.await(
+            RaftGroupCluster.await(
                     () -> member.machine().saves() > savesBefore,
                     () -> "another snapshot of " + member.id());
         }
     }
 
-    /** Everybody has applied the same: what was committed, in order; it may be there twice. */
-    private static void awaitAll(Members members, List<String> committed) {
-        Members.await(
+    /**
+     * Waits until all members have applied the committed commands in the same order. Duplicates are
+     * allowed.
+     */
+    private static void awaitAll(RaftGroupCluster members, List<String> committed) {
+        RaftGroupCluster.await(
                 () -> {
                     List<String> first = members.all().getFirst().machine().commands();
                     return first.stream().distinct().toList().equals(committed)

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.raft.LogMembers.Held;
-import io.waystation.raft.LogMembers.LogMember;
+import io.waystation.raft.RaftLogCluster.LogMember;
+import io.waystation.raft.RaftLogCluster.Stall;
 import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -25,48 +25,57 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** A log that three members share: real stores, which the test applies as a broker would. */
+/**
+ * Tests a {@link RaftLog} with three members. The test applies commits to real stores, as a broker
+ * would.
+ */
 class RaftLogTest {
-    /** Nobody else is elected because the machine is busy. */
-    private static final RaftTimes PATIENT = new RaftTimes(4000, 500, 600, 0);
+    /** Long timeouts, so that a busy machine causes no election. */
+    private static final RaftTimes LONG_TIMEOUTS = new RaftTimes(4000, 500, 600, 0);
 
     private static final String LARGE = "x".repeat(100_000);
 
-    /** It may stop before it has voted, and others count on it; they still begin with it, too. */
+    /**
+     * A founder may stop before its first vote while the others already count on it, so its member
+     * number must be stored at once.
+     */
     @Test
-    void whoHasBegunStaysThatMember(@TempDir Path folder) {
-        try (LogMembers members = LogMembers.withOne(folder)) {
+    void founderStoresMemberNumberBeforeVoting(@TempDir Path directory) {
+        try (RaftLogCluster members = RaftLogCluster.withOne(directory)) {
             MessageLog log = members.all().getFirst().store().log();
             RaftLogs logs =
                     new SofaRaftGroups(
                             members.network().transport(new NodeId("n1")), SmallStores.PROVIDER);
-            assertEquals(OptionalInt.of(0), logs.number(log, Term.NONE));
+            assertEquals(OptionalInt.of(0), logs.memberNumber(log, Term.NONE));
             assertFalse(logs.hasVoted(log));
         }
     }
 
-    /** Its peers would otherwise join as new members, and nobody would have a majority. */
+    /**
+     * If an adopted term counted as a vote, the peers would join as new members and no majority
+     * could form.
+     */
     @Test
-    void theTermOfAnAdoptedLogIsNotAVote(@TempDir Path folder) {
+    void theTermOfAnAdoptedLogIsNotAVote(@TempDir Path directory) {
         NodeId first = new NodeId("n1");
-        try (GroupStore store = SmallStores.open(folder.resolve(first.value()))) {
+        try (GroupStore store = SmallStores.open(directory.resolve(first.value()))) {
             AdoptedLog.mark(store.log(), new Term(7));
         }
-        try (LogMembers members = LogMembers.withOne(folder)) {
+        try (RaftLogCluster members = RaftLogCluster.withOne(directory)) {
             MessageLog log = members.all().getFirst().store().log();
             RaftLogs logs =
                     new SofaRaftGroups(members.network().transport(first), SmallStores.PROVIDER);
             assertFalse(logs.hasVoted(log));
 
             members.open(new NodeId("n2"));
-            LogMembers.await(() -> logs.hasVoted(log));
+            RaftLogCluster.await(() -> logs.hasVoted(log));
         }
     }
 
     @Test
-    void losesNothingCommittedOverLeadersThatGo(@TempDir Path folder) {
+    void keepsCommittedRecordsAcrossLeaderChanges(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory)) {
             for (int round = 0; round < 3; round++) {
                 write(members, acknowledged, 20);
                 NodeId leader = members.leader().id();
@@ -76,59 +85,65 @@ class RaftLogTest {
             }
             awaitAll(members, acknowledged);
         }
-        try (LogMembers again = new LogMembers(folder)) {
+        try (RaftLogCluster again = new RaftLogCluster(directory)) {
             write(again, acknowledged, 5);
             awaitAll(again, acknowledged);
         }
     }
 
-    /** The leader is patient, so it still leads when it appends what nobody else gets. */
+    /**
+     * The long election timeout keeps the partitioned leader in office while it appends a record
+     * that no follower receives.
+     */
     @Test
-    void tailOfALeaderThatWasCutOffIsNeverSeen(@TempDir Path folder) {
+    void partitionedLeadersTailIsNeverApplied(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder, PATIENT)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory, LONG_TIMEOUTS)) {
             write(members, acknowledged, 5);
             awaitAll(members, acknowledged);
             LogMember old = members.leader();
-            members.network().cut(old.id());
+            members.network().partition(old.id());
             append(old, "divergent");
             write(members, acknowledged, 5);
             members.network().heal(old.id());
             awaitAll(members, acknowledged);
             assertTrue(old.hasFollowed());
-            assertTrue(old.seen().stream().noneMatch(text -> text.equals("divergent")));
+            assertTrue(old.applied().stream().noneMatch(text -> text.equals("divergent")));
         }
     }
 
-    /** Returns when the record is in the leader's own log. */
+    /** Proposes a record and waits until it is in the leader's own log. */
     private static void append(LogMember leader, String text) {
         long end = leader.store().log().bounds().lastIndex();
         leader.propose(text);
-        LogMembers.await(() -> leader.hasAppendedBehind(end) || leader.term() == 0);
-        assertTrue(leader.hasAppendedBehind(end), "the leader lost its term before it appended");
+        RaftLogCluster.await(() -> leader.hasAppendedAfter(end) || leader.term() == 0);
+        assertTrue(leader.hasAppendedAfter(end), "the leader lost its term before it appended");
     }
 
     @Test
-    void takesNothingInATermThatIsOver(@TempDir Path folder) {
+    void rejectsProposalOfStaleTerm(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory)) {
             LogMember leader = members.leader();
             WaystationException refused =
                     assertThrows(
                             WaystationException.class,
                             () -> leader.propose("too late", leader.term() - 1));
             assertEquals(Category.RETRY, refused.category());
-            // Had it been taken, it would be committed with what comes next.
+            // If the stale record had been accepted, it would commit together with the next one.
             write(members, acknowledged, 1);
             awaitAll(members, acknowledged);
         }
     }
 
-    /** It may be of the right term all the same: a leader can stop and go on in one. */
+    /**
+     * A stale proposal can have the current term, because a leader can stop and resume within one
+     * term.
+     */
     @Test
-    void takesNothingThatWasDecidedBeforeTheLastChange(@TempDir Path folder) {
+    void rejectsProposalWhileListenerIsStale(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory)) {
             LogMember leader = members.leader();
             leader.setUpToDate(false);
             WaystationException refused =
@@ -141,109 +156,117 @@ class RaftLogTest {
     }
 
     @Test
-    void leadsOnceMoreWhereItIsHandedOver(@TempDir Path folder) {
+    void transfersLeadershipInOneElection(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder, PATIENT)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory, LONG_TIMEOUTS)) {
             write(members, acknowledged, 20);
             awaitAll(members, acknowledged);
             LogMember old = members.leader();
             long term = old.term();
             LogMember next = other(members, old);
             assertTrue(old.handOver(next.id()));
-            LogMembers.await(() -> next.term() > 0 || old.resumptions() > 0);
+            RaftLogCluster.await(() -> next.term() > 0 || old.resumptions() > 0);
             assertEquals(term + 1, next.term(), "one election");
             write(members, acknowledged, 20);
             awaitAll(members, acknowledged);
         }
     }
 
-    /** Hands over to a member that is cut off, while the other one gets nothing on its disk. */
+    /**
+     * Transfers leadership to a partitioned member while the other follower is stalled and appends
+     * nothing.
+     */
     @Test
-    void aLeaderThatGoesOnSinceNobodyTookOverWaitsForWhatItProposed(@TempDir Path folder) {
+    void leaderResumesAfterFailedTransferOnlyOnceProposalsCommit(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder, PATIENT)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory, LONG_TIMEOUTS)) {
             write(members, acknowledged, 5);
             awaitAll(members, acknowledged);
             LogMember leader = members.leader();
             long term = leader.term();
-            LogMember gone = other(members, leader);
-            members.network().cut(gone.id());
+            LogMember partitioned = other(members, leader);
+            members.network().partition(partitioned.id());
             LogMember slow =
-                    members.all().stream().filter(it -> it != leader && it != gone).findAny().get();
-            Held held = slow.hold();
+                    members.all().stream()
+                            .filter(it -> it != leader && it != partitioned)
+                            .findAny()
+                            .get();
+            Stall stall = slow.stall();
             write(members, acknowledged, 1);
-            LogMembers.await(held::isHeld);
+            RaftLogCluster.await(stall::isStalled);
             append(leader, "under way");
             int stops = leader.stops();
-            assertTrue(leader.handOver(gone.id()));
-            // Tried once more when the first try is over; then the listener has heard of both.
-            LogMembers.await(() -> leader.handOver(gone.id()));
-            LogMembers.await(() -> leader.stops() >= stops + 2);
-            assertEquals(0, leader.resumptions(), "nobody else has what it proposed");
-            held.release();
-            LogMembers.await(() -> leader.term() > 0 || leader.hasFollowed());
+            assertTrue(leader.handOver(partitioned.id()));
+            // A second transfer starts only after the first has timed out. Wait until the listener
+            // has seen both stops.
+            RaftLogCluster.await(() -> leader.handOver(partitioned.id()));
+            RaftLogCluster.await(() -> leader.stops() >= stops + 2);
+            assertEquals(0, leader.resumptions(), "its proposal is not replicated yet");
+            stall.release();
+            RaftLogCluster.await(() -> leader.term() > 0 || leader.hasFollowed());
             assertEquals(term, leader.term(), "it resumes its term");
             assertEquals(1, leader.resumptions());
-            assertTrue(leader.seen().contains("under way"));
+            assertTrue(leader.applied().contains("under way"));
         }
     }
 
-    /** One of the others lacks something, so that no two stand against each other. */
+    /** One follower is made to lag, so that the two followers cannot split the vote. */
     @Test
-    void aLeaderWhoseConnectionIsClosedIsNotWaitedFor(@TempDir Path folder) {
+    void closedLeaderConnectionTriggersEarlyElection(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder, PATIENT)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory, LONG_TIMEOUTS)) {
             write(members, acknowledged, 5);
             LogMember leader = members.leader();
-            RaftTimes patient = new RaftTimes(60_000, 10, 600, 0);
+            RaftTimes longTimeouts = new RaftTimes(60_000, 10, 600, 0);
             List<NodeId> followers =
                     members.all().stream().filter(it -> it != leader).map(LogMember::id).toList();
             for (NodeId follower : followers) {
                 members.close(follower);
-                members.open(follower, patient);
+                members.open(follower, longTimeouts);
                 write(members, acknowledged, 1);
                 awaitAll(members, acknowledged);
             }
-            members.network().cut(followers.getLast());
+            members.network().partition(followers.getLast());
             write(members, acknowledged, 1);
-            long cutNs = System.nanoTime();
-            members.network().cut(leader.id());
-            members.network().tellLate(leader.id());
+            long partitionNs = System.nanoTime();
+            members.network().partition(leader.id());
+            members.network().deliverStaleConnect(leader.id());
             members.network().heal(followers.getLast());
-            LogMembers.await(() -> members.get(followers.getFirst()).term() > 0);
-            long tookMs = (System.nanoTime() - cutNs) / 1_000_000;
-            assertTrue(tookMs < patient.electionTimeoutMs(), "took " + tookMs + " ms");
+            RaftLogCluster.await(() -> members.get(followers.getFirst()).term() > 0);
+            long tookMs = (System.nanoTime() - partitionNs) / 1_000_000;
+            assertTrue(tookMs < longTimeouts.electionTimeoutMs(), "took " + tookMs + " ms");
             members.network().heal(leader.id());
             awaitAll(members, acknowledged);
         }
     }
 
     @Test
-    void anIdleLeaderCountsAReturningNodeOnlyIfItIsTheSameMember(@TempDir Path folder)
+    void anIdleLeaderCountsAReturningNodeOnlyIfItIsTheSameMember(@TempDir Path directory)
             throws Exception {
-        try (LogMembers members = new LogMembers(folder, new RaftTimes(1500, 200, 600, 0))) {
+        try (RaftLogCluster members =
+                new RaftLogCluster(directory, new RaftTimes(1500, 200, 600, 0))) {
             members.write("last");
             LogMember leader = members.leader();
             NodeId follower =
                     members.all().stream().filter(it -> it != leader).findFirst().get().id();
-            LogMembers.await(() -> leader.holdingAll().contains(follower));
+            RaftLogCluster.await(() -> leader.caughtUpVoters().contains(follower));
 
             members.close(follower);
             members.open(follower);
-            LogMembers.await(() -> members.leader().holdingAll().contains(follower));
+            RaftLogCluster.await(() -> members.leader().caughtUpVoters().contains(follower));
 
             members.close(follower);
-            Files.move(folder.resolve(follower.value()), folder.resolve("replaced"));
+            Files.move(directory.resolve(follower.value()), directory.resolve("replaced"));
             members.join(new RaftMember(follower, 7));
-            assertFalse(members.leader().holdingAll().contains(follower));
+            assertFalse(members.leader().caughtUpVoters().contains(follower));
         }
     }
 
     @Test
-    void aMemberJoinsAsALearnerAndTakesOverWhereOthersLackSomething(@TempDir Path folder) {
+    void promotedLearnerIsElectedWhenOthersLag(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
         RaftMember fourth = new RaftMember(new NodeId("n4"), 7);
-        try (LogMembers members = new LogMembers(folder)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory)) {
             write(members, acknowledged, 20);
             members.join(fourth);
             members.change(now -> now.withLearner(fourth), now -> now.learners().contains(fourth));
@@ -262,19 +285,22 @@ class RaftLogTest {
                     others.stream().filter(it -> members.get(it).term() == 0).findFirst().get();
             NodeId lost = others.stream().filter(it -> !it.equals(lagging)).findFirst().get();
 
-            members.network().cut(lagging);
+            members.network().partition(lagging);
             write(members, acknowledged, 1);
-            members.network().cut(lost);
+            members.network().partition(lost);
             members.network().heal(lagging);
-            LogMembers.await(() -> members.get(fourth.node()).term() > 0);
+            RaftLogCluster.await(() -> members.get(fourth.node()).term() > 0);
             write(members, acknowledged, 1);
             members.network().heal(lost);
             awaitAll(members, acknowledged);
         }
     }
 
-    /** The voters that are left beside one that stays. */
-    private static List<NodeId> removeOne(LogMembers members, RaftMember staying) {
+    /**
+     * Removes one voter that is neither the leader nor {@code staying}, and returns the remaining
+     * voters other than {@code staying}.
+     */
+    private static List<NodeId> removeOne(RaftLogCluster members, RaftMember staying) {
         RaftMembers left =
                 members.change(
                         now ->
@@ -295,59 +321,64 @@ class RaftLogTest {
                 .toList();
     }
 
-    private static boolean isLeader(LogMembers members, RaftMember member) {
+    private static boolean isLeader(RaftLogCluster members, RaftMember member) {
         return members.leader().id().equals(member.node());
     }
 
     @Test
-    void aMemberThatLacksWhatIsTrimmedHearsSoAndTheOthersGoOn(@TempDir Path folder) {
+    void memberBehindTrimmedLogNeedsRebuildWhileOthersContinue(@TempDir Path directory) {
         List<String> acknowledged = new ArrayList<>();
-        try (LogMembers members = new LogMembers(folder)) {
+        try (RaftLogCluster members = new RaftLogCluster(directory)) {
             write(members, acknowledged, 5);
             awaitAll(members, acknowledged);
-            LogMember gone = other(members, members.leader());
-            members.network().cut(gone.id());
-            trim(members, acknowledged, gone);
-            members.network().heal(gone.id());
-            LogMembers.await(gone::isBehind);
+            LogMember partitioned = other(members, members.leader());
+            members.network().partition(partitioned.id());
+            trim(members, acknowledged, partitioned);
+            members.network().heal(partitioned.id());
+            RaftLogCluster.await(partitioned::needsRebuild);
             write(members, acknowledged, 20);
 
             members.change(
-                    now -> now.without(new RaftMember(gone.id(), 0)),
-                    now -> !now.include(gone.id()));
-            trim(members, acknowledged, gone);
-            members.close(gone.id());
+                    now -> now.without(new RaftMember(partitioned.id(), 0)),
+                    now -> !now.include(partitioned.id()));
+            trim(members, acknowledged, partitioned);
+            members.close(partitioned.id());
             for (LogMember member : members.all()) {
                 members.close(member.id());
                 members.open(member.id());
             }
             write(members, acknowledged, 1);
             RaftMembers left = members.change(now -> now, now -> true);
-            assertFalse(left.include(gone.id()), "it is forgotten with the log: " + left);
+            assertFalse(
+                    left.include(partitioned.id()),
+                    "the removal was lost with the trimmed log:" + left);
         }
     }
 
-    /** Writes until nobody but one keeps what is the log's end now. */
-    private static void trim(LogMembers members, List<String> acknowledged, LogMember than) {
+    /**
+     * Writes and trims until every member except the given one has trimmed the current last index.
+     */
+    private static void trim(
+            RaftLogCluster members, List<String> acknowledged, LogMember excluded) {
         long end = members.leader().store().log().bounds().lastIndex();
-        LogMembers.await(
+        RaftLogCluster.await(
                 () -> {
                     write(members, acknowledged, 1, LARGE);
                     members.all().forEach(LogMember::trim);
-                    return members.all().stream().noneMatch(it -> it != than && it.keeps(end));
+                    return members.all().stream().noneMatch(it -> it != excluded && it.keeps(end));
                 });
     }
 
-    private static LogMember other(LogMembers members, LogMember than) {
-        return members.all().stream().filter(it -> it != than).findFirst().orElseThrow();
+    private static LogMember other(RaftLogCluster members, LogMember excluded) {
+        return members.all().stream().filter(it -> it != excluded).findFirst().orElseThrow();
     }
 
-    private static void write(LogMembers members, List<String> acknowledged, int count) {
+    private static void write(RaftLogCluster members, List<String> acknowledged, int count) {
         write(members, acknowledged, count, "");
     }
 
     private static void write(
-            LogMembers members, List<String> acknowledged, int count, String padding) {
+            RaftLogCluster members, List<String> acknowledged, int count, String padding) {
         for (int i = 0; i < count; i++) {
             String text = "record " + acknowledged.size() + padding;
             members.write(text);
@@ -355,13 +386,16 @@ class RaftLogTest {
         }
     }
 
-    /** Everybody has applied what was acknowledged, in order; it may be there twice. */
-    private static void awaitAll(LogMembers members, List<String> acknowledged) {
-        LogMembers.await(
+    /**
+     * Waits until all members have applied the acknowledged records in the same order. Duplicates
+     * are allowed.
+     */
+    private static void awaitAll(RaftLogCluster members, List<String> acknowledged) {
+        RaftLogCluster.await(
                 () -> {
-                    List<String> first = members.all().getFirst().seen();
+                    List<String> first = members.all().getFirst().applied();
                     return first.stream().distinct().toList().equals(acknowledged)
-                            && members.all().stream().allMatch(it -> it.seen().equals(first));
+                            && members.all().stream().allMatch(it -> it.applied().equals(first));
                 });
     }
 }

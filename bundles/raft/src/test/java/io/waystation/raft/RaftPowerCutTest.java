@@ -32,8 +32,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * All members of a group lose their power at the same moment: what was acknowledged is there again,
- * whatever of the rest their disks have kept. Needs {@code strace}, and the right to use it.
+ * Simulates a simultaneous power failure of all members. Every acknowledged record must survive,
+ * whichever unsynced writes the disks have kept. Requires {@code strace} and the permission to use
+ * it.
  */
 @Tag("full")
 @Tag("storage")
@@ -41,30 +42,33 @@ import java.util.stream.Stream;
 class RaftPowerCutTest {
     private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
 
-    /** What a few of them show depends on what the run asked of the disk. */
+    /**
+     * The number of disk images for the fault-injection test. With only a few, detecting the fault
+     * would depend on the I/O pattern of the run.
+     */
     private static final int IMAGES_WITH_FAULT = 100;
 
     private static final long SEED = Long.getLong("powercut.seed", 1);
     private static final RaftTimes QUICK = new RaftTimes(300, 200, 600, 0);
     private static final int RECORDS = 200;
     private static final String LAST = "after the power cut";
-    private static final int RECORDS_A_LEADER = 25;
+    private static final int RECORDS_PER_LEADER = 25;
 
-    @TempDir private static Path folder = Path.of("");
+    @TempDir private static Path directory = Path.of("");
 
     private static final List<DiskOperation> operations = new ArrayList<>();
-    private static String whyNot = "";
+    private static String skipReason = "";
 
     @BeforeAll
     static void record() throws IOException, InterruptedException {
-        whyNot = StraceLog.whyNot();
-        if (!whyNot.isEmpty()) {
-            System.out.println("Skipped: no power cuts of Raft groups, because " + whyNot);
+        skipReason = StraceLog.whyNot();
+        if (!skipReason.isEmpty()) {
+            System.out.println("Skipped: no power cuts of Raft groups, because " + skipReason);
             return;
         }
-        Path disk = Files.createDirectory(folder.resolve("disk"));
-        Path notes = Files.createFile(folder.resolve("notes"));
-        Path trace = folder.resolve("trace");
+        Path disk = Files.createDirectory(directory.resolve("disk"));
+        Path notes = Files.createFile(directory.resolve("notes"));
+        Path trace = directory.resolve("trace");
         List<String> command = new ArrayList<>(StraceLog.COMMAND);
         command.addAll(List.of("-o", trace.toString()));
         command.addAll(JavaCommand.of(RaftPowerCutTest.class, disk.toString(), notes.toString()));
@@ -75,18 +79,18 @@ class RaftPowerCutTest {
     }
 
     /**
-     * The process whose writes are recorded: members of a group whose leader is cut off now and
-     * then. Arguments: a folder, and the file for each record that is acknowledged.
+     * Runs the traced process, a group whose leader is partitioned periodically. The arguments are
+     * the data directory and the file that lists the acknowledged records.
      */
     public static void main(String[] arguments) throws IOException {
-        LogMembers members = new LogMembers(Path.of(arguments[0]), QUICK);
+        RaftLogCluster members = new RaftLogCluster(Path.of(arguments[0]), QUICK);
         try (OutputStream notes = Files.newOutputStream(Path.of(arguments[1]))) {
             for (int i = 0; i < RECORDS; i++) {
                 members.write(record(i));
                 notes.write((record(i) + "\n").getBytes(StandardCharsets.US_ASCII));
-                if (i % RECORDS_A_LEADER == 0) {
+                if (i % RECORDS_PER_LEADER == 0) {
                     members.all().forEach(member -> members.network().heal(member.id()));
-                    members.network().cut(members.leader().id());
+                    members.network().partition(members.leader().id());
                 }
             }
         }
@@ -94,30 +98,31 @@ class RaftPowerCutTest {
     }
 
     @Test
-    void whatWasAcknowledgedOutlivesAPowerCutOfAllMembers() throws IOException {
+    void acknowledgedRecordsSurvivePowerCutOfAllMembers() throws IOException {
         assertEquals("", firstProblem(IMAGES, operation -> false));
     }
 
     @Test
-    void noticesThatNobodyWaitsForTheDisk() throws IOException {
-        assertNotEquals("", firstProblem(IMAGES_WITH_FAULT, RaftPowerCutTest::isForceOfFrames));
+    void detectsMissingFsync() throws IOException {
+        assertNotEquals("", firstProblem(IMAGES_WITH_FAULT, RaftPowerCutTest::isJournalFsync));
     }
 
-    private static boolean isForceOfFrames(DiskOperation operation) {
+    private static boolean isJournalFsync(DiskOperation operation) {
         return operation instanceof DiskOperation.Force
                 && operation.path().getFileName().toString().startsWith("journal-");
     }
 
     /**
-     * Cuts the power at seeded moments.
+     * Simulates power failures at seeded random points.
      *
-     * @return empty when each time everything was there, and nothing else
+     * @return the first problem, or an empty string if every image recovered exactly the expected
+     *     records
      */
     private static String firstProblem(int images, Predicate<DiskOperation> dropped)
             throws IOException {
-        assumeTrue(whyNot.isEmpty(), whyNot);
-        Path disk = folder.resolve("disk");
-        Path left = Files.createTempDirectory(folder, "left");
+        assumeTrue(skipReason.isEmpty(), skipReason);
+        Path disk = directory.resolve("disk");
+        Path left = Files.createTempDirectory(directory, "left");
         PowerCut power = PowerCut.underLmdb(DiskImage.EMPTY, dropped);
         int acknowledged = 0;
         int done = 0;
@@ -140,15 +145,18 @@ class RaftPowerCutTest {
         return "";
     }
 
-    /** Of a group that starts on these disks, with as many records and perhaps the next one. */
+    /**
+     * Starts a group on the given disks and checks that it has the acknowledged records and at most
+     * one more. Returns the problem, or an empty string.
+     */
     private static String problem(Path disks, int acknowledged) {
-        try (LogMembers members = new LogMembers(disks, QUICK)) {
+        try (RaftLogCluster members = new RaftLogCluster(disks, QUICK)) {
             members.write(LAST);
-            List<String> found = members.leader().seen().stream().distinct().toList();
-            boolean isWhole =
+            List<String> found = members.leader().applied().stream().distinct().toList();
+            boolean isComplete =
                     Stream.of(acknowledged, acknowledged + 1)
                             .anyMatch(count -> found.equals(records(count)));
-            return isWhole && members.failures().isEmpty()
+            return isComplete && members.failures().isEmpty()
                     ? ""
                     : "%s were acknowledged, there are %s; %s"
                             .formatted(acknowledged, found, members.failures());

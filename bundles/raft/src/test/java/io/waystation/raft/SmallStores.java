@@ -8,7 +8,10 @@ import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Real stores whose parts are small, so that a test meets all of them. */
+/**
+ * Opens real stores with small journal files and segments, so that tests exercise every storage
+ * tier.
+ */
 public final class SmallStores {
     public static final GroupStoreProvider PROVIDER =
             new LmdbGroupStoreProvider(
@@ -23,7 +26,7 @@ public final class SmallStores {
 
     private SmallStores() {}
 
-    public static GroupStore open(Path folder) {
-        return PROVIDER.open(new GroupName("test"), folder);
+    public static GroupStore open(Path directory) {
+        return PROVIDER.open(new GroupName("test"), directory);
     }
 }

@@ -13,10 +13,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Spreads the current addresses of nodes. Each node sends its own entry of {@code cluster.nodes},
- * and those that its connected peers have sent about themselves: {@code id@host:port}, one per
- * line. Stored addresses are never sent, so an outdated address cannot replace a current one.
- * Earlier releases do not open the channel. The listener methods run on the I/O thread.
+ * Propagates the current addresses of nodes. Each node sends its own entry of {@code
+ * cluster.nodes}, and the entries that its connected peers have sent about themselves: {@code
+ * id@host:port}, one per line. Stored addresses are never sent, so an outdated address cannot
+ * replace a current one. Earlier releases do not open the channel. The listener methods run on the
+ * I/O thread.
  */
 final class AddressExchange implements ChannelListener {
     private static final String CHANNEL = "addresses";
@@ -30,10 +31,10 @@ final class AddressExchange implements ChannelListener {
 
     AddressExchange(ClusterNodes nodes) {
         this.nodes = nodes;
-        firstHand.put(nodes.self(), nodes.self() + "@" + nodes.where(nodes.self()));
+        firstHand.put(nodes.self(), nodes.self() + "@" + nodes.hostAndPort(nodes.self()));
     }
 
-    void begin(NodeTransport transport) {
+    void start(NodeTransport transport) {
         channel = transport.open(CHANNEL, this);
         nodes.all().forEach(this::send);
     }
@@ -41,7 +42,7 @@ final class AddressExchange implements ChannelListener {
     private void send(NodeId peer) {
         NodeChannel open = channel;
         if (open != null) {
-            // A peer that is not connected receives it when it connects.
+            // A disconnected peer receives the addresses when it connects.
             boolean unused =
                     open.send(
                             peer,

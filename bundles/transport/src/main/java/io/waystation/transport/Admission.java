@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 final class Admission {
     private static final String DUPLICATE_NODE = "DUPLICATE_NODE";
 
-    /** The refused process stops at once, so the alarm reports an event. */
+    /**
+     * How long the duplicate alarm lasts. The refused process stops immediately, so there is no
+     * lasting condition that could clear the alarm.
+     */
     private static final long DUPLICATE_ALARM_MS = TimeUnit.MINUTES.toMillis(10);
 
     private final NodeId self;
@@ -30,7 +33,9 @@ final class Admission {
     private final CompletableFuture<String> duplicate = new CompletableFuture<>();
 
     /**
-     * @param confirmedId supplies this node's cluster id once its cluster is known to share it
+     * Creates the admission check.
+     *
+     * @param confirmedId supplies this node's cluster id, once the cluster has confirmed it
      */
     Admission(NodeId self, Supplier<Optional<ClusterId>> confirmedId, ReplicaAlarms alarms) {
         this.self = self;
@@ -38,7 +43,10 @@ final class Admission {
         this.alarms = alarms;
     }
 
-    /** Completes, with the reason, when this process must stop because its node id is in use. */
+    /**
+     * Returns a future that completes with the reason if this process must stop because its node id
+     * is in use.
+     */
     CompletableFuture<String> duplicate() {
         return duplicate;
     }
@@ -48,8 +56,11 @@ final class Admission {
         return new Greeting(incarnation, uptimeMs, port, isProbe, ownId());
     }
 
-    /** Returns why a peer of another cluster is refused, after raising the alarm. */
-    Optional<String> objection(NodeId peer, Greeting greeting) {
+    /**
+     * Checks the peer's cluster id. If it differs from this node's, raises an alarm and returns the
+     * reason for the rejection.
+     */
+    Optional<String> rejectionReason(NodeId peer, Greeting greeting) {
         String own = ownId();
         String other = greeting.clusterId();
         if (own.isEmpty() || other.isEmpty() || own.equals(other)) {
@@ -59,7 +70,7 @@ final class Admission {
         return Optional.of("(node " + peer + ") belongs to another cluster, " + other);
     }
 
-    /** Reports that two processes of a peer run at the same time. */
+    /** Raises an alarm because two processes are running under a peer's node id. */
     void refusedDuplicate(NodeId peer, PeerProcess connected, PeerProcess refused) {
         alarms.raise(
                 new ReplicaAlarm(
@@ -73,8 +84,8 @@ final class Admission {
 
     /**
      * Handles a peer's report that another process is connected to it under this node's id. A peer
-     * that has just restarted may have met the copy first. So the older process keeps running while
-     * any peer admits it, and that peer stops the copy.
+     * that has just restarted may have connected to the copy first. The older process therefore
+     * keeps running while any peer admits it, and that peer stops the copy.
      */
     void refusedBy(NodeId peer, PeerProcess other, boolean isAdmittedElsewhere) {
         if (!isAdmittedElsewhere || other.startedNs() - startedNs <= 0) {

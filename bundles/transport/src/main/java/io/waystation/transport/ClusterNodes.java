@@ -28,13 +28,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The nodes of a cluster and where each is called: those that the settings name, and those that
- * were heard of since, which are kept on the disk. Thread-safe.
+ * The nodes of a cluster and their addresses: those in the settings, and those discovered from
+ * peers, which are persisted. Thread-safe.
  */
 final class ClusterNodes {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNodes.class);
 
-    /** More than any cluster has. */
+    /** A sanity limit on discovered nodes, far above the size of any real cluster. */
     private static final int NODES_MAX = 1_000;
 
     private static final int PORT_MAX = 65_535;
@@ -55,9 +55,11 @@ final class ClusterNodes {
     }
 
     /**
-     * @param file of the nodes that were heard of; null: they are forgotten
-     * @param entries {@code id@host:port}
-     * @throws WaystationException {@code ERROR} when they cannot be meant
+     * Parses the configured nodes and loads the discovered ones.
+     *
+     * @param file the file that stores discovered nodes, or null to keep them only in memory
+     * @param entries the configured nodes, as {@code id@host:port}
+     * @throws WaystationException {@code ERROR} if the entries are invalid
      */
     static ClusterNodes parse(NodeId self, @Nullable Path file, String... entries) {
         ClusterNodes nodes = new ClusterNodes(self, file);
@@ -74,14 +76,14 @@ final class ClusterNodes {
             try {
                 Files.readAllLines(file).forEach(nodes::add);
             } catch (IOException | WaystationException e) {
-                // The membership record and the peers have the same list.
+                // The lost entries can be recovered from the membership record and from the peers.
                 LOG.warn("Ignoring the rest of {}, which is damaged: {}", file, e.getMessage());
             }
         }
         return nodes;
     }
 
-    /** Whether it is a node that was not known. */
+    /** Adds an entry, and returns whether its node is new. */
     private boolean add(String entry) {
         NodeId node = nodeOf(entry);
         return !removed.contains(node) && addresses.putIfAbsent(node, addressOf(entry)) == null;
@@ -112,7 +114,7 @@ final class ClusterNodes {
     }
 
     /**
-     * Replaces the address of a known peer with the one that the peer currently gives for itself.
+     * Replaces the address of a known peer with the one that the peer currently advertises.
      *
      * @throws WaystationException {@code ERROR} if the entry is invalid or cannot be stored
      */
@@ -126,18 +128,21 @@ final class ClusterNodes {
         LOG.info("Node {} is at {}, not at {}", node, text(next), text(known));
         addresses.put(node, next);
         if (file != null) {
-            keep(file);
+            save(file);
         }
     }
 
-    /** A node may list itself under an address that is meaningless on other machines. */
+    /**
+     * Returns whether an advertised address can replace the known one. A node may list itself under
+     * a local address that is meaningless on other machines.
+     */
     private static boolean isUsable(InetSocketAddress next, InetSocketAddress known) {
         return next.getPort() != 0
                 && (!LOCAL_HOST.matcher(next.getHostString()).matches()
                         || LOCAL_HOST.matcher(known.getHostString()).matches());
     }
 
-    /** Returns the addresses at which to call a peer, that of the settings first. */
+    /** Returns the addresses at which to dial a peer, starting with the configured one. */
     List<InetSocketAddress> candidates(NodeId node) {
         return Stream.of(configured.get(node), addresses.get(node))
                 .filter(Objects::nonNull)
@@ -146,38 +151,39 @@ final class ClusterNodes {
     }
 
     /**
-     * Takes what another node tells.
+     * Adds the nodes that a peer has announced, and persists them.
      *
-     * @return those that were not known before, on the disk now
-     * @throws WaystationException {@code ERROR} when it cannot be meant, or not be kept
+     * @return the nodes that were not known before
+     * @throws WaystationException {@code ERROR} if an entry is invalid or the file cannot be
+     *     written
      */
-    synchronized List<NodeId> learn(Collection<String> entries) {
+    synchronized List<NodeId> addDiscovered(Collection<String> entries) {
         List<NodeId> before = List.copyOf(all());
         for (String entry : entries) {
             boolean unused = addresses.size() < NODES_MAX && add(entry);
         }
-        List<NodeId> news = new ArrayList<>(all());
-        news.removeAll(before);
-        if (!news.isEmpty() && file != null) {
-            keep(file);
+        List<NodeId> added = new ArrayList<>(all());
+        added.removeAll(before);
+        if (!added.isEmpty() && file != null) {
+            save(file);
         }
-        return news;
+        return added;
     }
 
-    /** Drops a peer and ignores later introductions of it. Returns whether it was listed. */
+    /** Removes a peer and ignores later announcements of it. Returns whether it was listed. */
     synchronized boolean forget(NodeId node) {
         return !node.equals(self) && removed.add(node) && addresses.remove(node) != null;
     }
 
-    private void keep(Path kept) {
+    private void save(Path target) {
         try {
-            DurableFiles.replace(kept, String.join("\n", entries()) + "\n");
+            DurableFiles.replace(target, String.join("\n", entries()) + "\n");
         } catch (IOException e) {
-            throw new WaystationException(Category.ERROR, kept + " cannot be written", e);
+            throw new WaystationException(Category.ERROR, target + " cannot be written", e);
         }
     }
 
-    /** As the settings have them. */
+    /** Returns all nodes in the format of the settings, {@code id@host:port}. */
     List<String> entries() {
         return addresses.entrySet().stream()
                 .map(node -> node.getKey() + "@" + text(node.getValue()))
@@ -197,29 +203,31 @@ final class ClusterNodes {
         return addresses.keySet();
     }
 
-    /** Not resolved; null for nobody that is known. */
+    /** Returns a node's unresolved address, or null if the node is unknown. */
     @Nullable InetSocketAddress address(NodeId node) {
         return addresses.get(node);
     }
 
-    /** {@code host:port} of a node; empty for nobody that is known. */
-    String where(NodeId node) {
+    /** Returns a node's {@code host:port}, or an empty string if the node is unknown. */
+    String hostAndPort(NodeId node) {
         InetSocketAddress address = address(node);
         return address == null ? "" : text(address);
     }
 
     /**
-     * Of each pair of nodes one dials, so that there is one connection. The other does it, too,
-     * when that does not come: perhaps it is not known there.
+     * Returns whether this node initiates the connection to a peer. The node with the smaller id
+     * dials, so that each pair has one connection. The other node dials only after a delay, in case
+     * its peer does not know it yet.
      */
-    boolean isDialled(NodeId peer) {
+    boolean isInitiatorFor(NodeId peer) {
         return self.compareTo(peer) < 0;
     }
 
     /**
-     * Without a secret, whoever reaches the port could say he is one of the nodes.
+     * Checks that all addresses are loopback addresses. This is required without a secret, because
+     * anyone who can reach the port could impersonate a node.
      *
-     * @throws WaystationException {@code ERROR} when an address can be reached from another machine
+     * @throws WaystationException {@code ERROR} if an address is reachable from another machine
      */
     void checkLoopback(String bindAddress) {
         checkLoopback("bind.address", bindAddress);

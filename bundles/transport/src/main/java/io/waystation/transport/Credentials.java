@@ -12,8 +12,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What an end of a new connection shows of itself: who it is, and that it knows the cluster's
- * secret. Thread-safe.
+ * Creates the handshake messages with which a node identifies itself and proves that it has the
+ * cluster secret. Thread-safe.
  */
 final class Credentials {
     static final int MAGIC = 0x57535431;
@@ -26,10 +26,13 @@ final class Credentials {
 
     private static final String ALGORITHM = "HmacSHA256";
 
-    /** Which end a proof is of, so that nobody is convinced by his own. */
+    /**
+     * The side of the connection that a proof belongs to. It is part of the HMAC to prevent
+     * reflection attacks.
+     */
     enum Side {
-        CALLER(1),
-        CALLED(2);
+        INITIATOR(1),
+        ACCEPTOR(2);
 
         private final byte tag;
 
@@ -43,7 +46,10 @@ final class Credentials {
     private final SecretKeySpec key;
 
     /**
-     * @param secret empty = the proofs prove nothing, and only loopback may be used
+     * Creates the credentials.
+     *
+     * @param secret the cluster secret. If it is empty, the proofs authenticate nothing and only
+     *     loopback addresses may be used
      */
     Credentials(NodeId self, String secret) {
         this.self = self;
@@ -52,8 +58,8 @@ final class Credentials {
     }
 
     /**
-     * Magic (4 bytes), highest supported feature level (2), challenge (32), length of the node id
-     * (1), node id.
+     * Returns a hello message: magic (4 bytes), highest supported feature level (2), challenge
+     * (32), length of the node id (1), node id.
      */
     byte[] hello() {
         return hello(false);
@@ -73,23 +79,23 @@ final class Credentials {
     }
 
     /**
-     * What the end on one side has to send.
+     * Returns the proof that the given side must send.
      *
-     * @param hello its own
-     * @param answered the other end's
+     * @param hello that side's hello
+     * @param peerHello the other side's hello
      */
-    byte[] proof(Side side, byte[] hello, byte[] answered) {
-        return proof(side, hello, answered, new byte[0]);
+    byte[] proof(Side side, byte[] hello, byte[] peerHello) {
+        return proof(side, hello, peerHello, new byte[0]);
     }
 
     /** Returns a proof that is valid only in the TLS session with this channel binding. */
-    byte[] proof(Side side, byte[] hello, byte[] answered, byte[] binding) {
+    byte[] proof(Side side, byte[] hello, byte[] peerHello, byte[] binding) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
             mac.update(side.tag);
             mac.update(hello);
-            mac.update(answered);
+            mac.update(peerHello);
             mac.update(binding);
             return mac.doFinal();
         } catch (GeneralSecurityException e) {

@@ -16,16 +16,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Keeps calling one peer, whenever there is no connection to it. On the I/O thread. */
+/**
+ * Connects to one peer, and reconnects with backoff whenever there is no connection. Confined to
+ * the I/O thread.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Dialer {
-    private static final int PAUSE_MIN_MS = 20;
-    private static final int PAUSE_MAX_MS = 1_000;
+    private static final int BACKOFF_MIN_MS = 20;
+    private static final int BACKOFF_MAX_MS = 1_000;
 
-    /** A connection that lasted as long was a good one. */
-    private static final long GOOD_NS = TimeUnit.SECONDS.toNanos(1);
+    /** The lifetime after which a connection counts as stable, which resets the backoff. */
+    private static final long STABLE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LOG_FAILURES_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeId peer;
     private final Supplier<List<InetSocketAddress>> candidates;
@@ -33,17 +36,21 @@ final class Dialer {
     private final EventLoop loop;
     private final RefusalLog refusals;
     private final BooleanSupplier isConnected;
-    private final int patienceMs;
+    private final int dialDelayMs;
     private @Nullable Channel channel;
     private boolean isClosed;
     private int candidate;
-    private int pauseMs = PAUSE_MIN_MS;
-    private long missingSinceNs = System.nanoTime();
+    private int backoffMs = BACKOFF_MIN_MS;
+    private long disconnectedSinceNs = System.nanoTime();
 
     /**
-     * @param candidates supplies the peer's unresolved addresses; none once it is forgotten
-     * @param isConnected whether there is a connection, by whoever called
-     * @param patienceMs how long the peer may take to call first; 0: it does not
+     * Creates a dialer.
+     *
+     * @param candidates supplies the peer's unresolved addresses, which are empty once the peer has
+     *     been removed
+     * @param isConnected tests whether a connection exists, regardless of which side initiated it
+     * @param dialDelayMs how long to wait for the peer to dial first, or 0 if this node is the
+     *     initiator
      */
     Dialer(
             NodeId peer,
@@ -52,37 +59,40 @@ final class Dialer {
             EventLoop loop,
             RefusalLog refusals,
             BooleanSupplier isConnected,
-            int patienceMs) {
+            int dialDelayMs) {
         this.peer = peer;
         this.candidates = candidates;
         this.bootstrap = bootstrap;
         this.loop = loop;
         this.refusals = refusals;
         this.isConnected = isConnected;
-        this.patienceMs = patienceMs;
+        this.dialDelayMs = dialDelayMs;
     }
 
     void start() {
-        loop.schedule(this::dial, patienceMs, TimeUnit.MILLISECONDS);
+        loop.schedule(this::dial, dialDelayMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Looks the name up first, on a thread of its own: that can take seconds. */
+    /**
+     * Starts a connection attempt. The host name is resolved on a separate thread, because a lookup
+     * can take seconds.
+     */
     private void dial() {
         List<InetSocketAddress> addresses = candidates.get();
         if (isConnected.getAsBoolean()) {
-            loop.schedule(this::dial, Math.max(patienceMs, PAUSE_MAX_MS), TimeUnit.MILLISECONDS);
+            loop.schedule(this::dial, Math.max(dialDelayMs, BACKOFF_MAX_MS), TimeUnit.MILLISECONDS);
         } else if (!isClosed && !addresses.isEmpty()) {
             InetSocketAddress next = addresses.get(Math.floorMod(candidate, addresses.size()));
-            Thread.ofVirtual().name("transport-lookup-" + peer).start(() -> lookUp(next));
+            Thread.ofVirtual().name("transport-lookup-" + peer).start(() -> resolve(next));
         }
     }
 
-    /** Makes the next call go to the peer's other address, if it has two. */
+    /** Makes the next attempt use the peer's other address, if it has two. */
     void skipAddress() {
         candidate++;
     }
 
-    private void lookUp(InetSocketAddress unresolved) {
+    private void resolve(InetSocketAddress unresolved) {
         InetSocketAddress address =
                 new InetSocketAddress(unresolved.getHostString(), unresolved.getPort());
         try {
@@ -107,36 +117,40 @@ final class Dialer {
                 done -> {
                     if (done.isSuccess()) {
                         long sinceNs = System.nanoTime();
-                        connecting.channel().closeFuture().addListener(end -> lost(sinceNs));
+                        connecting
+                                .channel()
+                                .closeFuture()
+                                .addListener(end -> onDisconnected(sinceNs));
                     } else {
                         failed(address, "is unreachable: " + done.cause().getMessage());
                     }
                 });
     }
 
-    private void lost(long sinceNs) {
+    private void onDisconnected(long sinceNs) {
         long nowNs = System.nanoTime();
-        if (nowNs - sinceNs >= GOOD_NS) {
-            pauseMs = PAUSE_MIN_MS;
-            missingSinceNs = nowNs;
+        if (nowNs - sinceNs >= STABLE_NS) {
+            backoffMs = BACKOFF_MIN_MS;
+            disconnectedSinceNs = nowNs;
         }
-        dialAgain();
+        scheduleRetry();
     }
 
-    private void failed(InetSocketAddress address, String why) {
+    private void failed(InetSocketAddress address, String reason) {
         skipAddress();
-        if (System.nanoTime() - missingSinceNs >= PATIENCE_NS) {
-            refusals.add(address, peer + " " + why);
+        if (System.nanoTime() - disconnectedSinceNs >= LOG_FAILURES_AFTER_NS) {
+            refusals.add(address, peer + " " + reason);
         }
-        dialAgain();
+        scheduleRetry();
     }
 
-    /** Later each time, and not at the same moment as others. */
-    private void dialAgain() {
+    /** Schedules the next attempt with exponential backoff and jitter. */
+    private void scheduleRetry() {
         if (!isClosed) {
-            int inMs = patienceMs + ThreadLocalRandom.current().nextInt(pauseMs / 2, pauseMs + 1);
-            pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
-            loop.schedule(this::dial, inMs, TimeUnit.MILLISECONDS);
+            int delayMs =
+                    dialDelayMs + ThreadLocalRandom.current().nextInt(backoffMs / 2, backoffMs + 1);
+            backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS);
+            loop.schedule(this::dial, delayMs, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -8,51 +8,59 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * What a connection carries after the handshake: length of all that follows it (4 bytes), CRC-32C
- * of all but itself (4), number of the receiver's end of the channel (4), message. Big-endian.
+ * The frame format of a connection after the handshake, big-endian: length of the rest of the frame
+ * (4 bytes), CRC-32C of all other fields (4), id of the receiver's channel endpoint (4), message.
  */
 final class Frames {
-    /** The largest record, with room for headers and for the smaller records sent with it. */
+    /**
+     * The maximum message size. It fits the largest record, with room for headers and for smaller
+     * records in the same message.
+     */
     static final int MESSAGE_BYTES_MAX = 17 << 20;
 
     static final int LENGTH_BYTES = 4;
-    static final int HEAD_BYTES = 12;
+    static final int HEADER_BYTES = 12;
 
-    /** Not a channel's: its messages are about the connection itself; an empty one is a beat. */
+    /**
+     * The endpoint id of control frames, which concern the connection itself. An empty control
+     * frame is a heartbeat.
+     */
     static final int CONTROL = 0;
 
-    private static final int CHECKSUM_AT = 4;
-    private static final int CHANNEL_AT = 8;
+    private static final int CHECKSUM_OFFSET = 4;
+    private static final int CHANNEL_OFFSET = 8;
 
     private Frames() {}
 
     /**
-     * @param message stays as it is
+     * Encodes a frame.
+     *
+     * @param message the payload; its position is not changed
      */
     static ByteBuf encode(ByteBufAllocator allocator, int channel, ByteBuffer message) {
-        int bytes = HEAD_BYTES + message.remaining();
+        int bytes = HEADER_BYTES + message.remaining();
         ByteBuf frame = allocator.directBuffer(bytes, bytes);
         frame.writeInt(bytes - LENGTH_BYTES).writeInt(0).writeInt(channel);
         frame.writeBytes(message.duplicate());
-        return frame.setInt(CHECKSUM_AT, checksum(frame));
+        return frame.setInt(CHECKSUM_OFFSET, checksum(frame));
     }
 
     /**
-     * Checks a whole frame, and leaves the buffer behind its head.
+     * Verifies a complete frame and advances the reader index past its header.
      *
-     * @return the channel's number
-     * @throws CorruptedFrameException when it is not what was sent
+     * @return the id of the receiving endpoint
+     * @throws CorruptedFrameException if the frame is too short or its checksum is wrong
      */
-    static int open(ByteBuf frame) {
-        if (frame.readableBytes() < HEAD_BYTES) {
+    static int readHeader(ByteBuf frame) {
+        if (frame.readableBytes() < HEADER_BYTES) {
             throw new CorruptedFrameException("a frame of " + frame.readableBytes() + " bytes");
         }
         int start = frame.readerIndex();
-        if (frame.getInt(start + CHECKSUM_AT) != checksum(frame)) {
+        if (frame.getInt(start + CHECKSUM_OFFSET) != checksum(frame)) {
             throw new CorruptedFrameException("a frame with a wrong checksum");
         }
-        int channel = frame.getInt(start + CHANNEL_AT);
-        frame.skipBytes(HEAD_BYTES);
+        int channel = frame.getInt(start + CHANNEL_OFFSET);
+        frame.skipBytes(HEADER_BYTES);
         return channel;
     }
 
@@ -60,7 +68,7 @@ final class Frames {
         int start = frame.readerIndex();
         CRC32C crc = new CRC32C();
         crc.update(frame.nioBuffer(start, LENGTH_BYTES));
-        crc.update(frame.nioBuffer(start + CHANNEL_AT, frame.readableBytes() - CHANNEL_AT));
+        crc.update(frame.nioBuffer(start + CHANNEL_OFFSET, frame.readableBytes() - CHANNEL_OFFSET));
         return (int) crc.getValue();
     }
 }

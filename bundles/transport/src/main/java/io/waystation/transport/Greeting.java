@@ -6,17 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What an authenticated node says about itself in the handshake. It is sent only between releases
- * that support feature level 3, whatever the active level.
+ * The handshake message in which an authenticated node describes its process and cluster. It is
+ * sent only between releases that support feature level 3, regardless of the active level.
  *
  * <p>Format, big-endian: length of the rest (2 bytes), incarnation (8), uptime (8), port (2), probe
  * flag (1), length of the cluster id (1), cluster id. Readers ignore further bytes.
  *
- * @param incarnation random, and different for each start of a node
- * @param uptimeMs time since that start
+ * @param incarnation a random number that differs for each start of a node
+ * @param uptimeMs the time since that start
  * @param port the sender's listening port
  * @param isProbe whether the connection only checks that the sender would be admitted
- * @param clusterId the sender's confirmed cluster id; empty if it has none
+ * @param clusterId the sender's confirmed cluster id, or empty if it has none
  */
 record Greeting(long incarnation, long uptimeMs, int port, boolean isProbe, String clusterId) {
     private static final int FIXED_BYTES = 2 * Long.BYTES + Short.BYTES + 2;
@@ -34,7 +34,7 @@ record Greeting(long incarnation, long uptimeMs, int port, boolean isProbe, Stri
                 .array();
     }
 
-    /** Reads the bytes that follow the length. */
+    /** Decodes a greeting from the bytes that follow the length field. */
     static Greeting decode(ByteBuf in) {
         return new Greeting(
                 in.readLong(),

@@ -25,35 +25,43 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * The beginning of a connection. Both ends say hello at once, with a random challenge, then answer
- * the other's with an HMAC over both hellos and their side, then say that they agree. Nothing that
- * a peer says counts before its proof. A proof is worth nothing on another connection: the
- * challenges differ. If either hello requires TLS, TLS starts after the hellos and the proofs are
- * bound to its session. Releases that support feature level 3 exchange a {@link Greeting} after the
- * proofs, and may respond with {@link #DUPLICATE} instead of agreeing. On the I/O thread.
+ * Authenticates a new connection. Both ends immediately send a hello with a random challenge, then
+ * a proof, which is an HMAC over both hellos and the sender's side, and finally an agreement.
+ * Nothing from the peer is trusted before its proof is verified. The challenges prevent the replay
+ * of a proof on another connection.
+ *
+ * <p>If either hello requires TLS, TLS starts after the hellos and the proofs are bound to its
+ * session. Releases that support feature level 3 exchange a {@link Greeting} after the proofs, and
+ * may respond with {@link #DUPLICATE} instead of agreeing. Confined to the I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Handshake extends ByteToMessageDecoder {
     static final byte AGREED = 1;
 
-    /** Precedes the {@link PeerProcess} that is already connected under the receiver's node id. */
+    /**
+     * The response that rejects a duplicate node. It is followed by the {@link PeerProcess} that is
+     * already connected under the receiver's node id.
+     */
     static final byte DUPLICATE = 2;
 
-    /** Allows for the first TLS handshake of a JVM on a busy machine. */
+    /** The TLS handshake timeout, which allows for a JVM's first handshake on a busy machine. */
     private static final int TLS_TIMEOUT_MS = 10_000;
 
     private static final int HELLO_BYTES =
             Integer.BYTES + Short.BYTES + Credentials.CHALLENGE_BYTES;
 
-    /** What becomes of the connection. */
-    interface Outcome {
+    /** The callbacks through which a handshake queries the transport and reports its result. */
+    interface Callbacks {
         /** Returns the existing connection to a node, if there is one. */
         @Nullable Link link(NodeId peer);
 
         /** Returns this node's greeting for this connection. */
         Greeting greeting();
 
-        /** Both agree: what comes next are frames. The process is null for an earlier release. */
+        /**
+         * Called when both ends have agreed; frames follow. The process is null if the peer runs an
+         * earlier release.
+         */
         void agreed(
                 Channel channel,
                 NodeId peer,
@@ -61,17 +69,19 @@ final class Handshake extends ByteToMessageDecoder {
                 boolean requiredTls,
                 @Nullable PeerProcess process);
 
-        /** A peer has responded to this node's probe, and has no objection. */
+        /** Called when a peer has responded to this node's probe without rejecting it. */
         void probed();
 
-        /** A peer is connected to another process under this node's id. */
+        /**
+         * Called when a peer reports that another process is connected to it under this node's id.
+         */
         void duplicated(NodeId peer, PeerProcess other);
 
-        /** The address that was dialled belongs to another node. */
+        /** Called when the dialled address does not lead to the expected node. */
         void misdialled(NodeId dialled);
 
-        /** The connection is being closed. */
-        void refused(Channel channel, String why);
+        /** Called when the handshake has failed, before the connection is closed. */
+        void refused(Channel channel, String reason);
     }
 
     private enum Expected {
@@ -87,14 +97,14 @@ final class Handshake extends ByteToMessageDecoder {
     private final ClusterNodes nodes;
     private final @Nullable NodeId dialled;
     private final int timeoutMs;
-    private final Side own;
-    private final Outcome outcome;
+    private final Side localSide;
+    private final Callbacks callbacks;
     private final PeerChecks checks;
     private final PeerTls tls;
     private final boolean requiresTls;
-    private final byte[] said;
+    private final byte[] localHello;
     private byte[] binding = {};
-    private byte[] heard = {};
+    private byte[] peerHello = {};
     private @Nullable NodeId peer;
     private FeatureLevel peerLevel = FeatureLevel.V1;
     private @Nullable PeerProcess process;
@@ -105,7 +115,9 @@ final class Handshake extends ByteToMessageDecoder {
     private @Nullable Future<?> timeout;
 
     /**
-     * @param dialled the node that is called; null = this node is called
+     * Creates a handshake.
+     *
+     * @param dialled the node that was dialled, or null for an inbound connection
      */
     Handshake(
             Credentials credentials,
@@ -113,32 +125,32 @@ final class Handshake extends ByteToMessageDecoder {
             @Nullable NodeId dialled,
             int timeoutMs,
             PeerChecks checks,
-            Outcome outcome) {
+            Callbacks callbacks) {
         this.credentials = credentials;
         this.nodes = nodes;
         this.dialled = dialled;
         this.timeoutMs = timeoutMs;
-        own = dialled == null ? Side.CALLED : Side.CALLER;
-        this.outcome = outcome;
+        localSide = dialled == null ? Side.ACCEPTOR : Side.INITIATOR;
+        this.callbacks = callbacks;
         this.checks = checks;
         tls = checks.tls();
         requiresTls = tls.isRequired();
-        said = credentials.hello(requiresTls);
+        localHello = credentials.hello(requiresTls);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        context.writeAndFlush(Unpooled.wrappedBuffer(said), context.voidPromise());
+        context.writeAndFlush(Unpooled.wrappedBuffer(localHello), context.voidPromise());
         expireIn(context, timeoutMs, "says nothing");
     }
 
-    private void expireIn(ChannelHandlerContext context, int delayMs, String why) {
+    private void expireIn(ChannelHandlerContext context, int delayMs, String reason) {
         if (timeout != null) {
             timeout.cancel(false);
         }
         timeout =
                 context.executor()
-                        .schedule(() -> refuse(context, why), delayMs, TimeUnit.MILLISECONDS);
+                        .schedule(() -> refuse(context, reason), delayMs, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -151,8 +163,8 @@ final class Handshake extends ByteToMessageDecoder {
         switch (expected) {
             case HELLO -> readHello(context, in);
             case TLS -> {
-                // Content may be delivered before the handshake's listener has run.
-                secured(context);
+                // Decrypted data can arrive before the listener of the TLS handshake has run.
+                onTlsEstablished(context);
                 decode(context, in, out);
             }
             case PROOF -> readProof(context, in);
@@ -182,8 +194,8 @@ final class Handshake extends ByteToMessageDecoder {
             refuse(context, "uses version " + version + " of the protocol");
             return;
         }
-        heard = new byte[HELLO_BYTES + 1 + idBytes];
-        in.readBytes(heard);
+        peerHello = new byte[HELLO_BYTES + 1 + idBytes];
+        in.readBytes(peerHello);
         peerLevel = new FeatureLevel(version);
         boolean peerRequiresTls = in.getInt(start) == Credentials.MAGIC_TLS;
         if (!requiresTls && !peerRequiresTls) {
@@ -191,8 +203,9 @@ final class Handshake extends ByteToMessageDecoder {
         } else if (!peerLevel.isAtLeast(FeatureLevel.V2)) {
             refuse(context, "runs a release without TLS: upgrade that node, or disable TLS here");
         } else {
-            // Only an end that requires TLS is sure to have a certificate.
-            startTls(context, in, requiresTls && (own == Side.CALLED || !peerRequiresTls));
+            // The TLS server must be an end that requires TLS, because only such an end is certain
+            // to have a certificate.
+            startTls(context, in, requiresTls && (localSide == Side.ACCEPTOR || !peerRequiresTls));
         }
     }
 
@@ -204,18 +217,19 @@ final class Handshake extends ByteToMessageDecoder {
                 .addListener(
                         done -> {
                             if (done.isSuccess()) {
-                                secured(context);
+                                onTlsEstablished(context);
                             } else {
                                 refuse(context, "fails the TLS handshake: " + done.cause());
                             }
                         });
         expireIn(context, Math.max(timeoutMs, TLS_TIMEOUT_MS), "does not finish the TLS handshake");
-        // Bytes that arrived with the hello belong to TLS and must never count as its content.
+        // Bytes that arrived with the hello belong to the TLS handshake and must never be treated
+        // as decrypted data.
         ByteBuf early = in.readBytes(in.readableBytes());
         context.pipeline().addFirst(handler).fireChannelRead(early);
     }
 
-    private void secured(ChannelHandlerContext context) {
+    private void onTlsEstablished(ChannelHandlerContext context) {
         if (expected != Expected.TLS) {
             return;
         }
@@ -223,14 +237,14 @@ final class Handshake extends ByteToMessageDecoder {
         try {
             binding = PeerTls.channelBinding(session);
             tls.rejection(session)
-                    .ifPresentOrElse(why -> refuse(context, why), () -> sendProof(context));
+                    .ifPresentOrElse(reason -> refuse(context, reason), () -> sendProof(context));
         } catch (SSLException e) {
             refuse(context, "fails the TLS handshake: " + e);
         }
     }
 
     private void sendProof(ChannelHandlerContext context) {
-        byte[] proof = credentials.proof(own, said, heard, binding);
+        byte[] proof = credentials.proof(localSide, localHello, peerHello, binding);
         context.writeAndFlush(Unpooled.wrappedBuffer(proof), context.voidPromise());
         expected = Expected.PROOF;
     }
@@ -239,32 +253,38 @@ final class Handshake extends ByteToMessageDecoder {
         if (in.readableBytes() < Credentials.PROOF_BYTES) {
             return;
         }
-        byte[] shown = new byte[Credentials.PROOF_BYTES];
-        in.readBytes(shown);
-        Side other = own == Side.CALLER ? Side.CALLED : Side.CALLER;
-        if (!MessageDigest.isEqual(credentials.proof(other, heard, said, binding), shown)) {
+        byte[] peerProof = new byte[Credentials.PROOF_BYTES];
+        in.readBytes(peerProof);
+        Side other = localSide == Side.INITIATOR ? Side.ACCEPTOR : Side.INITIATOR;
+        if (!MessageDigest.isEqual(
+                credentials.proof(other, peerHello, localHello, binding), peerProof)) {
             misdialled();
             refuse(context, "does not have the same cluster secret (cluster.secret)");
             return;
         }
-        int idAt = HELLO_BYTES + 1;
+        int idOffset = HELLO_BYTES + 1;
         NodeId node =
                 new NodeId(
-                        new String(heard, idAt, heard.length - idAt, StandardCharsets.ISO_8859_1));
-        String objection = objection(node);
-        if (objection != null) {
+                        new String(
+                                peerHello,
+                                idOffset,
+                                peerHello.length - idOffset,
+                                StandardCharsets.ISO_8859_1));
+        String rejection = rejectionReason(node);
+        if (rejection != null) {
             misdialled();
-            refuse(context, objection);
+            refuse(context, rejection);
             return;
         }
         peer = node;
-        Greeting greeting = outcome.greeting();
+        Greeting greeting = callbacks.greeting();
         isProbe = greeting.isProbe();
         if (peerLevel.isAtLeast(FeatureLevel.V3)) {
             context.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), context.voidPromise());
             expected = Expected.GREETING;
         } else if (isProbe) {
-            // An earlier release would take the probe for a connection.
+            // End the probe here, because an earlier release would mistake it for a regular
+            // connection.
             endProbe(context);
         } else {
             expected = Expected.AGREEMENT;
@@ -278,10 +298,10 @@ final class Handshake extends ByteToMessageDecoder {
         }
         NodeId node = Objects.requireNonNull(peer);
         Greeting greeting = Greeting.decode(in.readSlice(in.readUnsignedShort()));
-        Optional<String> objection = checks.admission().objection(node, greeting);
-        if (objection.isPresent()) {
+        Optional<String> rejection = checks.admission().rejectionReason(node, greeting);
+        if (rejection.isPresent()) {
             misdialled();
-            refuse(context, objection.get());
+            refuse(context, rejection.get());
             return;
         }
         process = PeerProcess.of(greeting, context.channel().remoteAddress());
@@ -290,24 +310,25 @@ final class Handshake extends ByteToMessageDecoder {
         admit(context, node);
     }
 
-    /** Returns whether a length of 2 bytes and as many bytes have arrived. */
+    /** Returns whether a 2-byte length field and that many bytes have arrived at the index. */
     private static boolean hasBlock(ByteBuf in, int index) {
         int available = in.writerIndex() - index - Short.BYTES;
         return available >= 0 && available >= in.getUnsignedShort(index);
     }
 
     /**
-     * Agrees, unless the node is connected already. A restarted node differs from a copy in that
-     * its previous process no longer responds.
+     * Sends the agreement, unless the node is already connected. If another process holds the
+     * connection, it is pinged: after a restart it no longer responds, whereas a response means
+     * that the new process is a duplicate.
      */
     private void admit(ChannelHandlerContext context, NodeId node) {
         if (expected != Expected.AGREEMENT) {
             return;
         }
-        Link existing = outcome.link(node);
+        Link existing = callbacks.link(node);
         PeerProcess connected = existing == null ? null : existing.process();
         PeerProcess arriving = process;
-        boolean isOutOfTurn = nodes.isDialled(node) == (dialled == null);
+        boolean isOutOfTurn = nodes.isInitiatorFor(node) == (dialled == null);
         if (existing != null
                 && connected != null
                 && arriving != null
@@ -343,18 +364,18 @@ final class Handshake extends ByteToMessageDecoder {
 
     private void misdialled() {
         if (dialled != null) {
-            outcome.misdialled(dialled);
+            callbacks.misdialled(dialled);
         }
     }
 
     private void endProbe(ChannelHandlerContext context) {
         end();
-        outcome.probed();
+        callbacks.probed();
         context.close();
     }
 
-    /** Why a node that knows the secret is not talked to; null = it is. */
-    private @Nullable String objection(NodeId node) {
+    /** Returns the reason for rejecting an authenticated node, or null to accept it. */
+    private @Nullable String rejectionReason(NodeId node) {
         if (node.equals(nodes.self())) {
             return "claims this node's id, " + node;
         }
@@ -395,7 +416,7 @@ final class Handshake extends ByteToMessageDecoder {
         if (hasBlock(in, in.readerIndex() + 1)) {
             PeerProcess other =
                     PeerProcess.decode(in.skipBytes(1).readSlice(in.readUnsignedShort()));
-            outcome.duplicated(node, other);
+            callbacks.duplicated(node, other);
             refuse(
                     context,
                     "is connected to another node " + nodes.self() + ", at " + other.address());
@@ -411,15 +432,15 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         end();
-        outcome.agreed(context.channel(), node, peerLevel, requiresTls, process);
-        // Hands on what was read behind the agreement.
+        callbacks.agreed(context.channel(), node, peerLevel, requiresTls, process);
+        // Removing this decoder forwards the bytes that followed the agreement.
         context.pipeline().remove(this);
     }
 
-    private void refuse(ChannelHandlerContext context, String why) {
+    private void refuse(ChannelHandlerContext context, String reason) {
         if (expected != Expected.NOTHING) {
             end();
-            outcome.refused(context.channel(), why);
+            callbacks.refused(context.channel(), reason);
             context.close();
         }
     }

@@ -31,18 +31,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A connection to a peer after the handshake. Everything without a comment runs on the I/O thread.
+ * An established connection to a peer, shared by all channels. Methods run on the I/O thread unless
+ * they are marked as thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Link extends ChannelInboundHandlerAdapter {
-    /** Longest time in which nothing is sent. */
-    static final int BEAT_MS = 250;
+    /** The heartbeat interval, which is the longest time for which the connection is idle. */
+    static final int HEARTBEAT_INTERVAL_MS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final byte OPENED = 1;
     private static final byte CLOSED = 2;
 
-    /** Sent only to a peer that has sent a {@link Greeting}, which responds with {@link #PONG}. */
+    /**
+     * A liveness check, answered with {@link #PONG}. It is sent only to a peer that has sent a
+     * {@link Greeting}.
+     */
     private static final byte PING = 3;
 
     private static final byte PONG = 4;
@@ -51,43 +55,46 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private final Channel channel;
     private final NodeId peer;
-    private final int silenceMsMax;
-    private final Switchboard switchboard;
+    private final int idleTimeoutMs;
+    private final ChannelRegistry switchboard;
     private final RefusalLog refusals;
 
-    /** Whether TLS was enabled on this node after this connection was opened. */
+    /** Tests whether TLS was enabled on this node after this connection was opened. */
     private final BooleanSupplier predatesTls;
 
-    /** Numbers of the ends that are open at the peer. */
-    private final Map<String, Integer> remoteEnds = new HashMap<>();
+    /** The ids of the peer's open endpoints, by channel name. */
+    private final Map<String, Integer> remoteEndpoints = new HashMap<>();
 
-    /** By the number of this node's end. */
+    /** The routes by the id of the local endpoint. */
     private final Map<Integer, Route> routes = new HashMap<>();
 
-    /** Routes on which something waits, each once: they take turns. Any thread adds. */
-    private final Queue<Route> listed = new ConcurrentLinkedQueue<>();
+    /**
+     * The routes that have queued frames, each listed once and served round-robin. Any thread may
+     * add to this queue.
+     */
+    private final Queue<Route> readyRoutes = new ConcurrentLinkedQueue<>();
 
-    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final AtomicBoolean isWriteScheduled = new AtomicBoolean();
 
-    /** One for each unanswered ping, oldest first. */
+    /** The callbacks of the unanswered pings, oldest first. */
     private final Queue<Consumer<Boolean>> pings = new ArrayDeque<>();
 
     private @Nullable PeerProcess process;
-    private @Nullable Future<?> beats;
+    private @Nullable Future<?> heartbeatTask;
     private boolean isClosed;
-    private boolean isSilent;
-    private int silentBeats;
+    private boolean isIdle;
+    private int idleIntervals;
 
     Link(
             Channel channel,
             NodeId peer,
-            int silenceMsMax,
-            Switchboard switchboard,
+            int idleTimeoutMs,
+            ChannelRegistry switchboard,
             RefusalLog refusals,
             BooleanSupplier predatesTls) {
         this.channel = channel;
         this.peer = peer;
-        this.silenceMsMax = silenceMsMax;
+        this.idleTimeoutMs = idleTimeoutMs;
         this.switchboard = switchboard;
         this.refusals = refusals;
         this.predatesTls = predatesTls;
@@ -106,13 +113,16 @@ final class Link extends ChannelInboundHandlerAdapter {
         process = identified;
     }
 
-    /** Passes true once the peer has proved that it still runs, or false once this link closes. */
+    /**
+     * Pings the peer. The callback receives true when the peer responds, or false if this link
+     * closes first.
+     */
     void checkAlive(Consumer<Boolean> result) {
         pings.add(result);
         control(ByteBuffer.wrap(new byte[] {PING}));
     }
 
-    /** Any thread. */
+    /** Returns the buffer allocator of the connection. Thread-safe. */
     ByteBufAllocator allocator() {
         return channel.alloc();
     }
@@ -127,19 +137,25 @@ final class Link extends ChannelInboundHandlerAdapter {
                 peer,
                 channel.remoteAddress(),
                 isEncrypted() ? " with TLS" : "");
-        beats =
+        heartbeatTask =
                 channel.eventLoop()
                         .scheduleWithFixedDelay(
-                                this::beat, BEAT_MS, BEAT_MS, TimeUnit.MILLISECONDS);
-        switchboard.ends().forEach(this::opened);
+                                this::heartbeat,
+                                HEARTBEAT_INTERVAL_MS,
+                                HEARTBEAT_INTERVAL_MS,
+                                TimeUnit.MILLISECONDS);
+        switchboard.endpoints().forEach(this::opened);
     }
 
-    /** Looks at what it heard between its own beats: a pause of this node is not the peer's. */
-    private void beat() {
-        silentBeats = isSilent ? silentBeats + 1 : 0;
-        isSilent = true;
-        if (silentBeats * BEAT_MS >= silenceMsMax) {
-            close("nothing was received for " + silenceMsMax + " ms");
+    /**
+     * Sends a heartbeat and checks for an idle timeout. It counts heartbeat intervals instead of
+     * elapsed time, so that a pause of this node is not blamed on the peer.
+     */
+    private void heartbeat() {
+        idleIntervals = isIdle ? idleIntervals + 1 : 0;
+        isIdle = true;
+        if (idleIntervals * HEARTBEAT_INTERVAL_MS >= idleTimeoutMs) {
+            close("nothing was received for " + idleTimeoutMs + " ms");
         } else if (predatesTls.getAsBoolean()) {
             close("reconnecting with TLS");
         } else if (channel.isWritable()) {
@@ -147,35 +163,38 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // --- channels that open and close
+    // The methods below handle the opening and closing of channels.
 
-    /** An end of a channel was opened here. */
-    void opened(ChannelEnd end) {
-        tell(OPENED, end);
+    /** Announces a newly opened local endpoint to the peer. */
+    void opened(ChannelEndpoint end) {
+        announce(OPENED, end);
         connect(end);
     }
 
-    /** An end of a channel was closed here: its listener hears nothing any more. */
-    void closed(ChannelEnd end) {
+    /** Announces a closed local endpoint to the peer. Its listener receives no further events. */
+    void closed(ChannelEndpoint end) {
         Route route = routes.remove(end.number());
         if (route != null) {
             route.close();
-            end.forget(peer);
+            end.removeRoute(peer);
         }
-        tell(CLOSED, end);
+        announce(CLOSED, end);
     }
 
-    /** Closes an end towards the peer, and reports a disconnection to its listener. */
-    void suspended(ChannelEnd end) {
-        tell(CLOSED, end);
+    /**
+     * Announces a local endpoint to the peer as closed, and reports a disconnection to its
+     * listener.
+     */
+    void suspended(ChannelEndpoint end) {
+        announce(CLOSED, end);
         disconnect(end);
     }
 
-    private void tell(byte what, ChannelEnd end) {
+    private void announce(byte type, ChannelEndpoint end) {
         byte[] name = end.name().getBytes(StandardCharsets.UTF_8);
         control(
                 ByteBuffer.allocate(1 + Integer.BYTES + name.length)
-                        .put(what)
+                        .put(type)
                         .putInt(end.number())
                         .put(name)
                         .flip());
@@ -188,8 +207,8 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void connect(ChannelEnd end) {
-        Integer number = remoteEnds.get(end.name());
+    private void connect(ChannelEndpoint end) {
+        Integer number = remoteEndpoints.get(end.name());
         boolean isAllowed = isEncrypted() || !end.name().equals(TlsService.CHANNEL);
         if (number != null && !isClosed && isAllowed) {
             Route route = new Route(end, this, number);
@@ -198,7 +217,7 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void disconnect(ChannelEnd end) {
+    private void disconnect(ChannelEndpoint end) {
         Route route = routes.remove(end.number());
         if (route != null) {
             route.close();
@@ -206,29 +225,29 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void heardOf(ByteBuf message) {
-        byte what = message.readByte();
-        if (what == PING) {
+    private void handleControl(ByteBuf message) {
+        byte type = message.readByte();
+        if (type == PING) {
             control(ByteBuffer.wrap(new byte[] {PONG}));
-        } else if (what == PONG && !pings.isEmpty()) {
+        } else if (type == PONG && !pings.isEmpty()) {
             pings.remove().accept(true);
         } else {
-            heardOfChannel(what, message);
+            handleChannelControl(type, message);
         }
     }
 
-    private void heardOfChannel(byte what, ByteBuf message) {
+    private void handleChannelControl(byte type, ByteBuf message) {
         int number = message.readInt();
         String name = message.toString(StandardCharsets.UTF_8);
-        ChannelEnd end = switchboard.end(name);
-        if (what == CLOSED && remoteEnds.remove(name, number)) {
+        ChannelEndpoint end = switchboard.endpoint(name);
+        if (type == CLOSED && remoteEndpoints.remove(name, number)) {
             if (end != null) {
                 disconnect(end);
             }
-        } else if (what == OPENED
-                && remoteEnds.size() < CHANNELS_MAX
+        } else if (type == OPENED
+                && remoteEndpoints.size() < CHANNELS_MAX
                 && name.length() <= NAME_CHARS_MAX
-                && remoteEnds.putIfAbsent(name, number) == null) {
+                && remoteEndpoints.putIfAbsent(name, number) == null) {
             if (end != null) {
                 connect(end);
             }
@@ -237,7 +256,7 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // --- in
+    // The methods below handle inbound frames.
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -251,21 +270,23 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Something came, perhaps a part of a long frame on a slow line. */
+    /**
+     * Counts any received bytes as activity, because a large frame can take long on a slow network.
+     */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        isSilent = false;
+        isIdle = false;
     }
 
     private void read(ByteBuf frame) {
-        int number = Frames.open(frame);
+        int number = Frames.readHeader(frame);
         if (number != Frames.CONTROL) {
             Route route = routes.get(number);
             if (route != null) {
                 route.end().received(peer, frame.nioBuffer());
             }
         } else if (frame.isReadable()) {
-            heardOf(frame);
+            handleControl(frame);
         }
     }
 
@@ -282,12 +303,12 @@ final class Link extends ChannelInboundHandlerAdapter {
         close(String.valueOf(cause.getMessage()));
     }
 
-    // --- out
+    // The methods below handle outbound frames.
 
-    /** Something waits on a route. Any thread. */
-    void list(Route route) {
-        listed.add(route);
-        if (isWoken.compareAndSet(false, true)) {
+    /** Schedules a route that has queued frames for writing. Thread-safe. */
+    void scheduleWrite(Route route) {
+        readyRoutes.add(route);
+        if (isWriteScheduled.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(this::write);
             } catch (RejectedExecutionException e) {
@@ -297,19 +318,19 @@ final class Link extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Writes one frame of each route in turn, so that a beat of one channel does not wait for the
-     * megabytes of another; only as much as fits below the channel's mark.
+     * Writes one frame of each route in turn, until the write buffer reaches its high-water mark.
+     * One channel's heartbeat therefore does not wait behind another channel's bulk data.
      */
     private void write() {
-        isWoken.set(false);
+        isWriteScheduled.set(false);
         while (channel.isWritable()) {
-            Route route = listed.poll();
+            Route route = readyRoutes.poll();
             if (route == null) {
                 break;
             }
             ByteBuf frame = route.poll();
             if (frame != null) {
-                listed.add(route);
+                readyRoutes.add(route);
                 channel.write(frame, channel.voidPromise());
             }
         }
@@ -323,17 +344,18 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // --- the end
-
-    /** Nothing is delivered any more when the listeners hear of it. */
-    void close(String why) {
+    /**
+     * Closes the connection. No message is delivered after the listeners have been notified of the
+     * disconnection.
+     */
+    void close(String reason) {
         if (isClosed) {
             return;
         }
         isClosed = true;
-        LOG.info("the connection to {} closed: {}", peer, why);
-        if (beats != null) {
-            beats.cancel(false);
+        LOG.info("the connection to {} closed: {}", peer, reason);
+        if (heartbeatTask != null) {
+            heartbeatTask.cancel(false);
         }
         channel.close();
         switchboard.remove(this);

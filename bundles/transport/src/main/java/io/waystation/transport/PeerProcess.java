@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * One running process of a peer.
  *
- * @param incarnation as in its {@link Greeting}
- * @param startedNs when it started, on this node's monotonic clock
+ * @param incarnation the incarnation from its {@link Greeting}
+ * @param startedNs its start time on this node's monotonic clock
  * @param address the host from which it connects, and its listening port
  */
 record PeerProcess(long incarnation, long startedNs, String address) {
@@ -25,7 +25,10 @@ record PeerProcess(long incarnation, long startedNs, String address) {
                 (host.contains(":") ? "[" + host + "]" : host) + ":" + greeting.port());
     }
 
-    /** Length of the rest (2 bytes), incarnation (8), uptime in milliseconds (8), address. */
+    /**
+     * Encodes the process as: length of the rest (2 bytes), incarnation (8), uptime in milliseconds
+     * (8), address.
+     */
     byte[] encode() {
         byte[] text = address.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(Short.BYTES + 2 * Long.BYTES + text.length)
@@ -36,7 +39,7 @@ record PeerProcess(long incarnation, long startedNs, String address) {
                 .array();
     }
 
-    /** Reads the bytes that follow the length. */
+    /** Decodes a process from the bytes that follow the length field. */
     static PeerProcess decode(ByteBuf in) {
         return new PeerProcess(
                 in.readLong(), startedNs(in.readLong()), in.toString(StandardCharsets.UTF_8));

@@ -9,38 +9,40 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * The way from this node's end of a channel to the end at a peer, while both are open and the
- * connection lasts; what waits to be written on it.
+ * Connects a local channel endpoint to its counterpart on a peer, and queues the outbound frames.
+ * It exists while both endpoints and the connection are open.
  */
 final class Route {
     static final long QUEUED_BYTES_MAX = 64L << 20;
 
-    private final ChannelEnd end;
+    private final ChannelEndpoint end;
     private final Link link;
     private final int number;
 
-    // Guarded by this; the lock is held for a few instructions.
+    // The following fields are guarded by this object's lock, which is held only briefly.
     private final Queue<ByteBuf> queue = new ArrayDeque<>();
     private long queuedBytes;
-    private boolean isListed;
+    private boolean isScheduled;
     private boolean isClosed;
 
     /**
-     * @param number of the end at the peer
+     * Creates a route.
+     *
+     * @param number the id of the peer's endpoint
      */
-    Route(ChannelEnd end, Link link, int number) {
+    Route(ChannelEndpoint end, Link link, int number) {
         this.end = end;
         this.link = link;
         this.number = number;
     }
 
-    ChannelEnd end() {
+    ChannelEndpoint end() {
         return end;
     }
 
-    /** Any thread. False when the route is closed or full. */
+    /** Queues a message, or returns false if the route is closed or full. Thread-safe. */
     boolean send(ByteBuffer message) {
-        int bytes = Frames.HEAD_BYTES + message.remaining();
+        int bytes = Frames.HEADER_BYTES + message.remaining();
         if (!reserve(bytes)) {
             return false;
         }
@@ -48,7 +50,7 @@ final class Route {
         try {
             frame = Frames.encode(link.allocator(), number, message);
         } catch (OutOfMemoryError e) {
-            // The buffers' own bound, over all connections: the same answer as for this one's.
+            // The direct memory limit, which all connections share, is treated like a full queue.
             reserve(-bytes);
             return false;
         }
@@ -64,34 +66,37 @@ final class Route {
     }
 
     private boolean add(ByteBuf frame) {
-        boolean isNew;
+        boolean needsScheduling;
         synchronized (this) {
             if (isClosed) {
                 frame.release();
                 return false;
             }
             queue.add(frame);
-            isNew = !isListed;
-            isListed = true;
+            needsScheduling = !isScheduled;
+            isScheduled = true;
         }
-        if (isNew) {
-            link.list(this);
+        if (needsScheduling) {
+            link.scheduleWrite(this);
         }
         return true;
     }
 
-    /** The next frame; null when there is none: then the route lists itself when there is one. */
+    /**
+     * Returns the next frame, or null if the queue is empty. In that case the next send schedules
+     * the route again.
+     */
     synchronized @Nullable ByteBuf poll() {
         ByteBuf frame = queue.poll();
         if (frame == null) {
-            isListed = false;
+            isScheduled = false;
         } else {
             queuedBytes -= frame.readableBytes();
         }
         return frame;
     }
 
-    /** Drops what waits; nothing is taken any more. */
+    /** Discards the queued frames and rejects further messages. */
     synchronized void close() {
         isClosed = true;
         queue.forEach(ByteBuf::release);

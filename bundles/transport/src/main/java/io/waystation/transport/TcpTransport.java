@@ -44,31 +44,37 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** Of a node of a cluster: a port for those that call this node, and calls to the others. */
+/**
+ * The transport of a cluster node. It accepts connections on one port and dials the other nodes.
+ * Thread-safe.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class TcpTransport
         implements NodeTransport, PeerDirectory, ChannelSuspension, AutoCloseable {
-    /** After so long without a sound a peer counts as gone. */
-    static final int SILENCE_MS_MAX = 3_000;
+    /** The time without any received data after which a connection is closed. */
+    static final int IDLE_TIMEOUT_MS = 3_000;
 
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 
-    /** How long a node waits for one that should call it. */
-    private static final int PATIENCE_MS = 2_000;
+    /** How long a node waits for the initiating peer before it dials that peer itself. */
+    private static final int FALLBACK_DIAL_DELAY_MS = 2_000;
 
     /** The longest that a starting node waits for its peers to admit it. */
-    private static final long PROBE_MS_MAX = 5_000;
+    private static final long PROBE_TIMEOUT_MS = 5_000;
 
-    /** How long it waits for the other peers once one has admitted it. */
+    /** How long a starting node waits for the remaining peers after the first has admitted it. */
     private static final long PROBE_GRACE_MS = 250;
 
     private static final int NAME_CHARS_MAX = 120;
-    private static final long CLOSE_MS = 5_000;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
 
-    /** Connections that have not shown yet who they are. */
-    private static final int STRANGERS_MAX = 128;
+    /** The maximum number of inbound connections that have not completed the handshake. */
+    private static final int UNAUTHENTICATED_MAX = 128;
 
-    /** Bounds how long a small message waits behind what other channels have written. */
+    /**
+     * The write buffer limits, which bound how long a small message waits behind other channels'
+     * data.
+     */
     private static final WriteBufferWaterMark WRITE_MARK =
             new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -77,32 +83,32 @@ public final class TcpTransport
 
     private final ClusterNodes nodes;
     private final Credentials credentials;
-    private final int silenceMsMax;
+    private final int idleTimeoutMs;
     private final PeerChecks checks;
     private final EventLoopGroup threads =
             new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("transport", true), NioIoHandler.newFactory());
     private final EventLoop loop = threads.next();
     private final AtomicInteger numbers = new AtomicInteger(Frames.CONTROL);
-    private final Map<String, ChannelEnd> open = new ConcurrentHashMap<>();
+    private final Map<String, ChannelEndpoint> open = new ConcurrentHashMap<>();
     private final Channel port;
     private volatile int listeningPort;
 
-    // On the I/O thread.
-    private final Switchboard switchboard = new Switchboard();
+    // The following fields are confined to the I/O thread.
+    private final ChannelRegistry registry = new ChannelRegistry();
     private final RefusalLog refusals = new RefusalLog();
-    private final Set<Channel> strangers = new HashSet<>();
+    private final Set<Channel> unauthenticated = new HashSet<>();
     private final Map<NodeId, Dialer> dialers = new HashMap<>();
 
     private TcpTransport(
             ClusterNodes nodes,
             InetSocketAddress address,
             String secret,
-            int silenceMsMax,
+            int idleTimeoutMs,
             PeerChecks checks) {
         this.nodes = nodes;
         this.checks = checks;
-        this.silenceMsMax = silenceMsMax;
+        this.idleTimeoutMs = idleTimeoutMs;
         credentials = new Credentials(nodes.self(), secret);
         listeningPort = address.getPort();
         ChannelFuture bound = bind(address).awaitUninterruptibly();
@@ -116,31 +122,35 @@ public final class TcpTransport
         port = bound.channel();
         listeningPort = port();
         loop.execute(() -> nodes.all().forEach(this::dial));
-        new Introductions(nodes, this::dial).begin(this);
-        new AddressExchange(nodes).begin(this);
+        new NodeDiscovery(nodes, this::dial).start(this);
+        new AddressExchange(nodes).start(this);
     }
 
     /**
-     * Opens the port and begins to call the others.
+     * Opens the port and starts dialling the other nodes.
      *
-     * @param entries this node and at least one other of the cluster, {@code id@host:port}; none:
-     *     it is the first
-     * @param address of the port; 0 chooses one
-     * @param secret of the cluster; empty = there is none, and every address must be loopback
-     * @throws WaystationException {@code ERROR} when that cannot be
+     * @param entries the known nodes as {@code id@host:port}, which must include this node. A node
+     *     that joins a cluster lists at least one member
+     * @param address the address to bind; port 0 selects a free port
+     * @param secret the cluster secret, or empty for none, in which case every address must be a
+     *     loopback address
+     * @throws WaystationException {@code ERROR} if the arguments are invalid or the port cannot be
+     *     opened
      */
     public static TcpTransport start(
             NodeId self, String[] entries, InetSocketAddress address, String secret) {
-        return start(ClusterNodes.parse(self, null, entries), address, secret, SILENCE_MS_MAX);
+        return start(ClusterNodes.parse(self, null, entries), address, secret, IDLE_TIMEOUT_MS);
     }
 
     /**
-     * @param silenceMsMax more for nodes in one process, which can all stand still for longer than
-     *     a peer should
+     * Starts a transport with a custom idle timeout.
+     *
+     * @param idleTimeoutMs the idle timeout. Nodes that share a process need a longer one, because
+     *     they can all pause together
      */
     static TcpTransport start(
-            ClusterNodes nodes, InetSocketAddress address, String secret, int silenceMsMax) {
-        return start(nodes, address, secret, silenceMsMax, new PeerLevels(() -> FeatureLevel.V1));
+            ClusterNodes nodes, InetSocketAddress address, String secret, int idleTimeoutMs) {
+        return start(nodes, address, secret, idleTimeoutMs, new PeerLevels(() -> FeatureLevel.V1));
     }
 
     /** Starts a transport that refuses peers below the level that {@code peerLevels} requires. */
@@ -148,33 +158,33 @@ public final class TcpTransport
             ClusterNodes nodes,
             InetSocketAddress address,
             String secret,
-            int silenceMsMax,
+            int idleTimeoutMs,
             PeerLevels peerLevels) {
-        return start(nodes, address, secret, silenceMsMax, peerLevels, PeerTls.disabled());
+        return start(nodes, address, secret, idleTimeoutMs, peerLevels, PeerTls.disabled());
     }
 
     static TcpTransport start(
             ClusterNodes nodes,
             InetSocketAddress address,
             String secret,
-            int silenceMsMax,
+            int idleTimeoutMs,
             PeerLevels peerLevels,
             PeerTls tls) {
         Admission admission = new Admission(nodes.self(), Optional::empty, ReplicaAlarms.NONE);
         return start(
-                nodes, address, secret, silenceMsMax, new PeerChecks(peerLevels, tls, admission));
+                nodes, address, secret, idleTimeoutMs, new PeerChecks(peerLevels, tls, admission));
     }
 
     static TcpTransport start(
             ClusterNodes nodes,
             InetSocketAddress address,
             String secret,
-            int silenceMsMax,
+            int idleTimeoutMs,
             PeerChecks checks) {
         if (secret.isEmpty()) {
             nodes.checkLoopback(address.getHostString());
         }
-        return new TcpTransport(nodes, address, secret, silenceMsMax, checks);
+        return new TcpTransport(nodes, address, secret, idleTimeoutMs, checks);
     }
 
     private ChannelFuture bind(InetSocketAddress address) {
@@ -200,20 +210,20 @@ public final class TcpTransport
                     new Dialer(
                             peer,
                             () -> nodes.candidates(peer),
-                            caller(peer, null),
+                            clientBootstrap(peer, null),
                             loop,
                             refusals,
-                            () -> switchboard.isConnected(peer),
-                            nodes.isDialled(peer) ? 0 : PATIENCE_MS);
+                            () -> registry.isConnected(peer),
+                            nodes.isInitiatorFor(peer) ? 0 : FALLBACK_DIAL_DELAY_MS);
             dialers.put(peer, dialer);
             dialer.start();
         }
     }
 
     /**
-     * Asks every reachable peer whether another process runs under this node's id. A refusal
+     * Checks with every reachable peer that no other process runs under this node's id. A refusal
      * completes {@link Admission#duplicate}, even after this method has returned. Blocks for at
-     * most {@link #PROBE_MS_MAX}.
+     * most {@link #PROBE_TIMEOUT_MS}.
      */
     void probePeers() {
         CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -229,11 +239,14 @@ public final class TcpTransport
                                 () -> {},
                                 CompletableFuture.delayedExecutor(
                                         PROBE_GRACE_MS, TimeUnit.MILLISECONDS)))
-                .completeOnTimeout("", PROBE_MS_MAX, TimeUnit.MILLISECONDS)
+                .completeOnTimeout("", PROBE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .join();
     }
 
-    /** Returns a future that completes when the probe has ended, with whatever result. */
+    /**
+     * Probes one peer, and returns a future that completes when the probe ends, successfully or
+     * not.
+     */
     private CompletableFuture<Void> probe(NodeId peer, CompletableFuture<Void> admitted) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         InetSocketAddress known = nodes.candidates(peer).getFirst();
@@ -244,7 +257,7 @@ public final class TcpTransport
                     if (resolved.isUnresolved() || loop.isShuttingDown()) {
                         ended.complete(null);
                     } else {
-                        caller(peer, admitted)
+                        clientBootstrap(peer, admitted)
                                 .connect(resolved)
                                 .channel()
                                 .closeFuture()
@@ -256,9 +269,11 @@ public final class TcpTransport
     }
 
     /**
-     * @param probe completed when a probe succeeds; null for a lasting connection
+     * Creates the bootstrap for connections to a peer.
+     *
+     * @param probe completed when a probe succeeds, or null for a regular connection
      */
-    private Bootstrap caller(NodeId peer, @Nullable CompletableFuture<Void> probe) {
+    private Bootstrap clientBootstrap(NodeId peer, @Nullable CompletableFuture<Void> probe) {
         return new Bootstrap()
                 .group(threads)
                 .channel(NioSocketChannel.class)
@@ -270,37 +285,40 @@ public final class TcpTransport
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                initialize(channel, peer, new Outcome(probe));
+                                initialize(channel, peer, new HandshakeCallbacks(probe));
                             }
                         });
     }
 
     private void accept(Channel channel) {
-        if (strangers.size() >= STRANGERS_MAX) {
+        if (unauthenticated.size() >= UNAUTHENTICATED_MAX) {
             channel.close();
             return;
         }
-        strangers.add(channel);
-        channel.closeFuture().addListener(end -> strangers.remove(channel));
-        initialize(channel, null, new Outcome(null));
+        unauthenticated.add(channel);
+        channel.closeFuture().addListener(end -> unauthenticated.remove(channel));
+        initialize(channel, null, new HandshakeCallbacks(null));
     }
 
-    private void initialize(Channel channel, @Nullable NodeId dialled, Outcome outcome) {
+    private void initialize(
+            Channel channel, @Nullable NodeId dialled, HandshakeCallbacks callbacks) {
         channel.pipeline()
-                .addLast(new Handshake(credentials, nodes, dialled, silenceMsMax, checks, outcome));
+                .addLast(
+                        new Handshake(
+                                credentials, nodes, dialled, idleTimeoutMs, checks, callbacks));
     }
 
-    /** What becomes of a connection. */
-    private final class Outcome implements Handshake.Outcome {
+    /** Handles the result of one connection's handshake. */
+    private final class HandshakeCallbacks implements Handshake.Callbacks {
         private final @Nullable CompletableFuture<Void> probe;
 
-        Outcome(@Nullable CompletableFuture<Void> probe) {
+        HandshakeCallbacks(@Nullable CompletableFuture<Void> probe) {
             this.probe = probe;
         }
 
         @Override
         public @Nullable Link link(NodeId peer) {
-            return switchboard.link(peer);
+            return registry.link(peer);
         }
 
         @Override
@@ -317,7 +335,7 @@ public final class TcpTransport
 
         @Override
         public void duplicated(NodeId peer, PeerProcess other) {
-            checks.admission().refusedBy(peer, other, switchboard.hasLinks());
+            checks.admission().refusedBy(peer, other, registry.hasLinks());
         }
 
         @Override
@@ -335,24 +353,24 @@ public final class TcpTransport
                 FeatureLevel supported,
                 boolean requiredTls,
                 @Nullable PeerProcess process) {
-            strangers.remove(channel);
+            unauthenticated.remove(channel);
             Link link =
                     new Link(
                             channel,
                             peer,
-                            silenceMsMax,
-                            switchboard,
+                            idleTimeoutMs,
+                            registry,
                             refusals,
                             () -> !requiredTls && checks.tls().isRequired());
             link.identify(process);
             channel.pipeline()
                     .addLast(
                             new LengthFieldBasedFrameDecoder(
-                                    Frames.HEAD_BYTES + Frames.MESSAGE_BYTES_MAX,
+                                    Frames.HEADER_BYTES + Frames.MESSAGE_BYTES_MAX,
                                     0,
                                     Frames.LENGTH_BYTES),
                             link);
-            switchboard.add(link);
+            registry.add(link);
             Runnable onClose =
                     checks.levels().connected(peer, supported, () -> disconnect(channel));
             channel.closeFuture().addListener(closed -> onClose.run());
@@ -361,17 +379,17 @@ public final class TcpTransport
         private void disconnect(Channel channel) {
             ChannelFuture closed = channel.close();
             if (!loop.inEventLoop()) {
-                closed.awaitUninterruptibly(silenceMsMax);
+                closed.awaitUninterruptibly(idleTimeoutMs);
             }
         }
 
         @Override
-        public void refused(Channel channel, String why) {
-            refusals.add(channel, why);
+        public void refused(Channel channel, String reason) {
+            refusals.add(channel, reason);
         }
     }
 
-    /** The port that was opened. */
+    /** Returns the bound port. */
     public int port() {
         return ((InetSocketAddress) port.localAddress()).getPort();
     }
@@ -388,7 +406,7 @@ public final class TcpTransport
 
     @Override
     public String address(NodeId node) {
-        return nodes.where(node);
+        return nodes.hostAndPort(node);
     }
 
     @Override
@@ -397,9 +415,10 @@ public final class TcpTransport
                 !name.isEmpty() && name.length() <= NAME_CHARS_MAX,
                 "a channel's name of %s characters",
                 name.length());
-        ChannelEnd end = new ChannelEnd(name, numbers.incrementAndGet(), listener, this::close);
+        ChannelEndpoint end =
+                new ChannelEndpoint(name, numbers.incrementAndGet(), listener, this::close);
         Check.input(open.putIfAbsent(name, end) == null, "channel %s is open already", name);
-        loop.execute(() -> switchboard.add(end));
+        loop.execute(() -> registry.add(end));
         return end;
     }
 
@@ -407,7 +426,7 @@ public final class TcpTransport
     public void forget(Set<NodeId> removed) {
         for (NodeId node : removed) {
             if (nodes.forget(node)) {
-                onLoop(() -> stopDialing(node));
+                runOnLoop(() -> stopDialing(node));
             }
         }
     }
@@ -415,7 +434,7 @@ public final class TcpTransport
     @Override
     public void suspendChannels(Predicate<String> names) {
         if (!loop.isShuttingDown()) {
-            loop.execute(() -> switchboard.suspend(names, numbers::incrementAndGet));
+            loop.execute(() -> registry.suspend(names, numbers::incrementAndGet));
         }
     }
 
@@ -426,15 +445,15 @@ public final class TcpTransport
         }
     }
 
-    private void close(ChannelEnd end) {
+    private void close(ChannelEndpoint end) {
         if (open.get(end.name()) == end) {
-            onLoop(() -> switchboard.remove(end));
+            runOnLoop(() -> registry.remove(end));
             open.remove(end.name(), end);
         }
     }
 
-    /** Done on return. */
-    private void onLoop(Runnable task) {
+    /** Runs a task on the I/O thread and waits for it to complete. */
+    private void runOnLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
         } else if (!loop.isShuttingDown()) {
@@ -442,16 +461,19 @@ public final class TcpTransport
         }
     }
 
-    /** Ends all connections; channels that are open hear it. Not from an I/O thread. */
+    /**
+     * Closes all connections and notifies the listeners of open channels. Must not be called on an
+     * I/O thread.
+     */
     @Override
     public void close() {
         port.close().awaitUninterruptibly();
-        onLoop(
+        runOnLoop(
                 () -> {
                     dialers.values().forEach(Dialer::close);
-                    switchboard.close();
+                    registry.close();
                 });
-        threads.shutdownGracefully(0, CLOSE_MS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(CLOSE_MS, TimeUnit.MILLISECONDS);
+        threads.shutdownGracefully(0, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 }

@@ -58,7 +58,10 @@ public final class TransportComponent
     /** A system property that shifts this node's wall clock, to rehearse clock skew. */
     private static final String CLOCK_OFFSET = "waystation.clock.offsetMs";
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node's settings. Declarative Services maps {@code _} in a method name to {@code .} in the
+     * key.
+     */
     public @interface Settings {
         String node_id();
 
@@ -70,7 +73,7 @@ public final class TransportComponent
 
         String cluster_secret();
 
-        /** Absolute path of the node's data. */
+        /** The absolute path of the node's data directory. */
         String data_folder();
 
         String advertised_address();
@@ -89,7 +92,10 @@ public final class TransportComponent
 
         String tls_hosts();
 
-        /** Not a setting: shifts the wall clock of one of several nodes in a JVM. */
+        /**
+         * A test hook, not a user setting: it shifts the wall clock of one of several nodes in a
+         * JVM.
+         */
         long clock_offsetMs();
     }
 
@@ -101,10 +107,11 @@ public final class TransportComponent
     private final Consumer<String> problem;
 
     /**
-     * Blocks briefly while the peers check that no other process runs under this node's id.
+     * Starts the transport. Blocks briefly while the peers check that no other process runs under
+     * this node's id.
      *
-     * @param problem sets the text that {@code waystation status} shows; empty for none
-     * @param duplicate stops this node, because another process runs under its id
+     * @param problem sets the problem text that {@code waystation status} shows; empty for none
+     * @param duplicate stops this node because another process runs under its id
      * @throws WaystationException if the settings are invalid or this process is a duplicate
      */
     @Activate
@@ -125,7 +132,7 @@ public final class TransportComponent
                         self, data, isStandalone, environment, membershipFile(data), alarms);
         Admission admission = new Admission(self, features::confirmedId, alarms);
         if (isStandalone) {
-            transport = new AloneTransport(self);
+            transport = new StandaloneTransport(self);
             clock = machine;
         } else {
             transport =
@@ -154,7 +161,10 @@ public final class TransportComponent
         return new ShiftedClock(NodeClock.machine(), offsetMs);
     }
 
-    /** The record is in {@code etc}, or beside it if that directory is read-only. */
+    /**
+     * Returns the path of the membership record, which is in {@code etc}, or beside it if that
+     * directory is read-only.
+     */
     private static Path membershipFile(Path data) {
         Path etc = data.resolveSibling("etc");
         return Files.isWritable(etc) ? etc.resolve(MEMBERSHIP) : etc.resolveSibling(MEMBERSHIP);
@@ -172,11 +182,14 @@ public final class TransportComponent
                 nodes,
                 new InetSocketAddress(settings.bind_address(), settings.transport_port()),
                 settings.cluster_secret(),
-                TcpTransport.SILENCE_MS_MAX,
+                TcpTransport.IDLE_TIMEOUT_MS,
                 checks);
     }
 
-    /** Everything that clients or peers could notice depends on this service, and so waits. */
+    /**
+     * Fails if another process runs under this node's id. Every service that clients or peers can
+     * observe depends on this component, so none starts before the check.
+     */
     private void requireUnique(TcpTransport tcp, Admission admission, Consumer<String> stop) {
         tcp.probePeers();
         String reason = admission.duplicate().getNow("");

@@ -1,18 +1,17 @@
 /**
- * Channels between the nodes of a cluster: one TCP connection for each pair, dialled by the node
- * with the smaller id, shared by all channels.
+ * Authenticated message channels between the nodes of a cluster. Each pair of nodes has one TCP
+ * connection, which the node with the smaller id initiates and all channels share.
  *
- * <p>A connection begins with {@link io.waystation.transport.Handshake}: both ends prove that they
- * know the cluster's secret and say who they are. What follows are frames: {@link
- * io.waystation.transport.Frames}. They are encrypted if either end has TLS enabled.
+ * <p>A connection starts with a {@link io.waystation.transport.Handshake}, in which both ends
+ * identify themselves and prove that they have the cluster secret. It then carries {@link
+ * io.waystation.transport.Frames}, which are encrypted if either end has TLS enabled.
  *
- * <p>Each node gives a number to each channel that it opens and tells it to the others; frames
- * carry the receiver's number. So both ends hear of it when the channel is closed or opened again
- * at the other, as when a bundle is replaced: to them that is a connection that was lost and made
- * again.
+ * <p>A node assigns an id to each channel endpoint that it opens, and announces it to its peers.
+ * Frames carry the receiver's id. If one side closes and reopens a channel, for example when a
+ * bundle is replaced, the listeners therefore see a disconnect followed by a new connection.
  *
- * <p>Everything happens on one I/O thread but {@code send}, which copies, computes the checksum and
- * queues on its caller's.
+ * <p>Everything runs on one I/O thread except {@code send}, which copies, checksums and queues the
+ * message on the caller's thread.
  */
 @NullMarked
 package io.waystation.transport;

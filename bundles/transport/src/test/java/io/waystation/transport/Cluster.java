@@ -14,20 +14,21 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * Transports of the nodes n1, n2 and so on in this process. Each gets the port that the system
- * chooses: the ones with greater ids are called and start first, what is told of the others' ports
- * is never used.
+ * In-process transports for the nodes n1, n2 and so on, each on an ephemeral port. Nodes with
+ * higher ids accept the connections and start first, so the placeholder ports of the other nodes
+ * are never used.
  */
 final class Cluster implements AutoCloseable {
     static final String SECRET = "known to every node";
 
-    /** A machine that stands still for a while ends no connection. */
-    private static final int SILENCE_MS_MAX = (int) TimeUnit.SECONDS.toMillis(Heard.WAIT_S);
+    /** A long idle timeout, so that a pause of the machine closes no connection. */
+    private static final int IDLE_TIMEOUT_MS =
+            (int) TimeUnit.SECONDS.toMillis(RecordingListener.TIMEOUT_S);
 
     private final Map<String, TcpTransport> transports = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
 
-    /** Names them; starts none. */
+    /** Declares the nodes without starting them. */
     Cluster(String... nodes) {
         for (String node : nodes) {
             addresses.put(node, "127.0.0.1:1");
@@ -46,10 +47,10 @@ final class Cluster implements AutoCloseable {
         return cluster;
     }
 
-    /** On the port that it had before, which may be a stranger's for a moment. */
-    TcpTransport startAgain(String node) {
+    /** Restarts a node on its previous port, retrying while another socket briefly occupies it. */
+    TcpTransport restart(String node) {
         int port = transport(node).port();
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Heard.WAIT_S);
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(RecordingListener.TIMEOUT_S);
         while (true) {
             try {
                 return start(node, port);
@@ -73,7 +74,7 @@ final class Cluster implements AutoCloseable {
                         ClusterNodes.parse(new NodeId(node), null, entries),
                         address,
                         SECRET,
-                        SILENCE_MS_MAX);
+                        IDLE_TIMEOUT_MS);
         transports.put(node, transport);
         addresses.put(node, "127.0.0.1:" + transport.port());
         return transport;

@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Nodes compare their clocks over real connections. */
+/** Tests the comparison of the nodes' clocks over real connections. */
 final class ClusterClockTest {
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
     private static final String SKEW = "CLOCK_SKEW";
@@ -43,11 +43,11 @@ final class ClusterClockTest {
     @CsvSource({"1,ahead of", "-1,behind"})
     @Tag("full")
     @Tag("recovery")
-    void wrongClockFollowsTheMajorityAlsoAfterOneOfItIsLost(int days, String direction) {
+    void skewedClockFollowsMajorityEvenAfterLosingAPeer(int days, String direction) {
         homes.shiftClock("n1", days * DAY_MS);
         homes.start("n3", "n1", "n2");
-        homes.start("n2", "n1", "n3").open("c", new Heard());
-        NodeChannel channel = homes.start("n1", "n2", "n3").open("c", new Heard());
+        homes.start("n2", "n1", "n3").open("c", new RecordingListener());
+        NodeChannel channel = homes.start("n1", "n2", "n3").open("c", new RecordingListener());
 
         await(() -> homes.alarm("n1", SKEW).contains(direction + " the majority"));
         assertEquals(0, errorHours(homes.node("n1").clock()));
@@ -59,13 +59,16 @@ final class ClusterClockTest {
         assertEquals(0, errorHours(homes.node("n1").clock()));
     }
 
-    /** An election needs a round trip on a channel that is opened later than the clock's. */
+    /**
+     * The correction must apply before any election, which needs a round trip on a channel that
+     * opens after the clock's.
+     */
     @Test
-    void clockThatIsAheadIsHeldBackFromTheFirstRoundTripWithOnePeer() {
+    void fastClockIsCorrectedAfterFirstRoundTrip() {
         homes.shiftClock("n1", DAY_MS);
-        Heard second = new Heard();
+        RecordingListener second = new RecordingListener();
         NodeChannel responder = homes.start("n2", "n1", "n3").open("c", second);
-        Heard first = new Heard();
+        RecordingListener first = new RecordingListener();
         NodeChannel requester = homes.start("n1", "n2", "n3").open("c", first);
         first.await("+n2");
         assertTrue(requester.send(new NodeId("n2"), Cluster.text("request")));

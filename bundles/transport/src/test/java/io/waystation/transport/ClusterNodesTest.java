@@ -14,23 +14,23 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 
-/** What {@code cluster.nodes} may say. */
+/** Tests the parsing and validation of {@code cluster.nodes}. */
 class ClusterNodesTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
 
     @Test
-    void namesEveryNodeAndWhoCalls() {
+    void parsesNodesAndSelectsInitiator() {
         ClusterNodes nodes = ClusterNodes.parse(N1, null, "n2@[::1]:7002", "n1@localhost:7001");
         assertEquals(Set.of(N1, N2), nodes.all());
         assertEquals(InetSocketAddress.createUnresolved("::1", 7002), nodes.address(N2));
-        assertTrue(nodes.isDialled(N2));
-        assertFalse(nodes.isDialled(N1));
+        assertTrue(nodes.isInitiatorFor(N2));
+        assertFalse(nodes.isInitiatorFor(N1));
         nodes.checkLoopback("127.0.0.1");
     }
 
     @Test
-    void refusesWhatCannotBeMeant() {
+    void rejectsInvalidEntries() {
         for (String[] entries :
                 List.of(
                         new String[] {"n2@127.0.0.1:7002"},
@@ -42,7 +42,7 @@ class ClusterNodesTest {
     }
 
     @Test
-    void withoutASecretNobodyMeetsBeyondLoopback() {
+    void requiresSecretForNonLoopbackAddresses() {
         String[] far = {"n1@127.0.0.1:7001", "n2@192.0.2.1:7002"};
         InetSocketAddress here = InetSocketAddress.createUnresolved("127.0.0.1", 0);
         WaystationException refused =

@@ -51,10 +51,10 @@ class ClusterTlsTest {
     void enablesAndDisablesOnRunningNodes() {
         Node n2 = nodes.start("n2", DISABLED);
         Node n1 = nodes.start("n1", DISABLED);
-        Heard heard = new Heard();
-        n2.transport().open("test", heard);
-        NodeChannel channel = n1.transport().open("test", new Heard());
-        heard.await("+n1");
+        RecordingListener listener = new RecordingListener();
+        n2.transport().open("test", listener);
+        NodeChannel channel = n1.transport().open("test", new RecordingListener());
+        listener.await("+n1");
         assertFalse(Files.exists(directory.resolve("n1")), "a node without TLS creates nothing");
         assertEquals(List.of("n2"), n1.status().unreported(), "nothing is shared in plaintext");
 
@@ -62,11 +62,11 @@ class ClusterTlsTest {
 
         await("n2 enforces", n2.tls()::isEnforced);
         assertEquals(n1.authority(), n2.authority());
-        // Once to enroll n2, and once with both certificates.
-        heard.await("+n1", "-n1", "+n1", "-n1", "+n1");
+        // The nodes reconnect twice: once to enroll n2, and once with both certificates.
+        listener.await("+n1", "-n1", "+n1", "-n1", "+n1");
         String large = "x".repeat(1 << 20);
         await("sent", () -> channel.send(new NodeId("n2"), Cluster.text(large)));
-        heard.await(lines -> lines.contains("n1: " + large));
+        listener.await(lines -> lines.contains("n1: " + large));
 
         n2.tls().admin().setMode(DISABLED);
         await("n1 disables", () -> !n1.tls().isEnabled());
@@ -159,16 +159,16 @@ class ClusterTlsTest {
         assertFalse(Files.exists(directory.resolve("n2")));
         Node n2 = nodes.start("n2", ENFORCING, own, trust, Cluster.SECRET);
 
-        assertKeptOut("has no certificate", null, Cluster.SECRET);
-        assertKeptOut("not accepted by tls.trust", other, Cluster.SECRET);
-        assertKeptOut("cluster.secret", own, "a mistyped secret");
+        assertNotAdmitted("has no certificate", null, Cluster.SECRET);
+        assertNotAdmitted("not accepted by tls.trust", other, Cluster.SECRET);
+        assertNotAdmitted("cluster.secret", own, "a mistyped secret");
 
         Node n1 = nodes.start("n1", DISABLED, own, trust, Cluster.SECRET);
         await("admitted", n1.tls()::isEnabled);
         assertEquals(Pem.of(company.chain()), n2.status().trustPem());
     }
 
-    private void assertKeptOut(String reason, Path certificate, String secret) {
+    private void assertNotAdmitted(String reason, Path certificate, String secret) {
         try (LogLines log = new LogLines()) {
             Node node = nodes.start("n1", DISABLED, certificate, null, secret);
             await(reason, () -> !log.with(reason).isEmpty() || node.tls().isEnabled());

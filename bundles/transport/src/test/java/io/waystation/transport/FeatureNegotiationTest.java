@@ -34,7 +34,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Feature levels and cluster ids of nodes with real connections. Higher node ids start first. */
+/**
+ * Tests feature levels and cluster ids over real connections. Nodes with higher ids start first.
+ */
 final class FeatureNegotiationTest {
 
     private static final int TIMEOUT_MS = 60_000;
@@ -60,9 +62,9 @@ final class FeatureNegotiationTest {
 
     @Test
     void newStandaloneNodeStartsAtTheLatestLevelAndKeepsItsIdInACluster() throws IOException {
-        NodeFeatures alone = open("n1", true);
-        assertEquals(FeatureLevel.LATEST, alone.level());
-        ClusterId id = alone.clusterId().orElseThrow();
+        NodeFeatures standalone = open("n1", true);
+        assertEquals(FeatureLevel.LATEST, standalone.level());
+        ClusterId id = standalone.clusterId().orElseThrow();
         addOldData("n1");
         assertEquals(Optional.of(id), open("n1", true).clusterId());
         assertEquals(Optional.of(id), start("n1", "n1").clusterId());
@@ -73,18 +75,19 @@ final class FeatureNegotiationTest {
         addOldData("n1");
         assertEquals(FeatureLevel.V1, open("n1", true).level());
         NodeFeatures node = open("n1", true);
-        fails("waystation cluster finalize-upgrade", () -> node.require(FeatureLevel.V2, "This"));
+        assertFails(
+                "waystation cluster finalize-upgrade", () -> node.require(FeatureLevel.V2, "This"));
         node.finalizeUpgrade(Set.of());
         assertTrue(open("n1", true).isUpgradedFromFirstRelease());
         assertEquals(FeatureLevel.LATEST, open("n1", true).level());
     }
 
     @Test
-    void newClusterAgreesOnOneIdOnceAllNodesHaveMet() throws IOException {
+    void newClusterAgreesOnOneIdOnceAllNodesHaveConnected() throws IOException {
         start("n3", ALL);
         NodeFeatures second = start("n2", ALL);
         awaitReachable(second, 2);
-        fails("has not joined", () -> second.require(FeatureLevel.V2, "This"));
+        assertFails("has not joined", () -> second.require(FeatureLevel.V2, "This"));
         start("n1", ALL);
         ClusterId id = awaitOneId();
         assertFalse(second.isUpgradedFromFirstRelease());
@@ -98,8 +101,8 @@ final class FeatureNegotiationTest {
         NodeFeatures third = start("n3", ALL);
         NodeFeatures second = start("n2", ALL);
         awaitReachable(second, 2);
-        fails("n1 is unreachable", () -> second.finalizeUpgrade(Set.of()));
-        fails("n9 is not a member", () -> second.finalizeUpgrade(Set.of(new NodeId("n9"))));
+        assertFails("n1 is unreachable", () -> second.finalizeUpgrade(Set.of()));
+        assertFails("n9 is not a member", () -> second.finalizeUpgrade(Set.of(new NodeId("n9"))));
         assertEquals(FeatureLevel.V1, second.level());
 
         second.finalizeUpgrade(Set.of(new NodeId("n1")));
@@ -163,13 +166,14 @@ final class FeatureNegotiationTest {
     void nodeOfAnotherClusterBlocksFinalization() throws IOException {
         start("n1", "n1");
         stopAll();
-        // As the second release wrote it: an unconfirmed id does not close the connection.
+        // Rewrite the file in the second release's format, whose unconfirmed id does not close the
+        // connection.
         Path file = homes.resolve("n1/cluster.properties");
         Files.writeString(file, Files.readString(file).replaceAll("confirmedId=.*\n", ""));
         start("n2", "n2");
         NodeFeatures first = start("n1", "n1,n2");
         awaitReachable(first, 2);
-        fails("belongs to another cluster", () -> first.finalizeUpgrade(Set.of()));
+        assertFails("belongs to another cluster", () -> first.finalizeUpgrade(Set.of()));
     }
 
     @Test
@@ -179,7 +183,7 @@ final class FeatureNegotiationTest {
         try (RawPeer peer = connectAsFirstRelease()) {
             peer.send(Handshake.AGREED);
             awaitReachable(node, 2);
-            fails("n1 runs an older release", () -> node.finalizeUpgrade(old));
+            assertFails("n1 runs an older release", () -> node.finalizeUpgrade(old));
             assertEquals(FeatureLevel.V1, node.level());
         }
         awaitReachable(node, 1);
@@ -220,10 +224,10 @@ final class FeatureNegotiationTest {
     }
 
     @Test
-    void tellsANewerHomeFromADamagedOne() throws IOException {
+    void distinguishesNewerHomeFromDamagedOne() throws IOException {
         Path file = Files.createDirectories(homes.resolve("n1")).resolve("cluster.properties");
         Files.writeString(file, "featureLevel=99\nstage=UNKNOWN\n");
-        fails("written by a newer release", () -> open("n1", true));
+        assertFails("written by a newer release", () -> open("n1", true));
         Files.writeString(file, "featureLevel=two\n");
         assertEquals(FeatureLevel.LATEST, open("n1", true).level());
         assertEquals(
@@ -254,7 +258,7 @@ final class FeatureNegotiationTest {
                             .endsWith(LEVEL_TWO),
                     name);
         }
-        fails("cluster is at level 2", () -> third.require(FeatureLevel.V3, "This"));
+        assertFails("cluster is at level 2", () -> third.require(FeatureLevel.V3, "This"));
 
         second.finalizeUpgrade(Set.of());
         assertEquals(new ClusterId("abc-1"), awaitOneId());
@@ -268,7 +272,8 @@ final class FeatureNegotiationTest {
         try (RawPeer peer = connectAs(FeatureLevel.V2)) {
             peer.send(Handshake.AGREED);
             await(() -> !node.status(old).blockers().isEmpty());
-            fails("n1 runs an older release (feature level 2)", () -> node.finalizeUpgrade(old));
+            assertFails(
+                    "n1 runs an older release (feature level 2)", () -> node.finalizeUpgrade(old));
         }
         await(() -> node.status(old).blockers().isEmpty());
         node.finalizeUpgrade(old);
@@ -294,7 +299,7 @@ final class FeatureNegotiationTest {
         byte[] hello = credentials.hello();
         ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) supported.number());
         peer.send(hello);
-        peer.send(credentials.proof(Credentials.Side.CALLER, hello, peer.receiveHello()));
+        peer.send(credentials.proof(Credentials.Side.INITIATOR, hello, peer.receiveHello()));
         return peer;
     }
 
@@ -334,7 +339,7 @@ final class FeatureNegotiationTest {
         return features;
     }
 
-    /** A node that has not started has port 0, on which nothing can listen. */
+    /** Returns a node's port, or the unusable port 0 if the node has not started. */
     private int port(String name) {
         TcpTransport transport = transports.get(name);
         return transport == null ? 0 : transport.port();
@@ -370,7 +375,7 @@ final class FeatureNegotiationTest {
         }
     }
 
-    private static void fails(String text, Executable action) {
+    private static void assertFails(String text, Executable action) {
         String message =
                 String.valueOf(assertThrows(WaystationException.class, action).getMessage());
         assertTrue(message.contains(text), message);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.HexFormat;
 
-/** The bytes that releases with feature level 3 add to the handshake. */
+/** Pins the format of the handshake messages that feature level 3 adds. */
 final class HandshakeFormatTest {
     private static final HexFormat HEX = HexFormat.of();
 

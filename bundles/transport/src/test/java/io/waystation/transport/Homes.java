@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * n1-copy} is a second home of node {@code n1}.
  */
 final class Homes implements AutoCloseable {
-    /** Outgoing connections do not take ports of this loopback address. */
+    /** A separate loopback address, whose ports outgoing connections do not occupy. */
     static final String HOST = "127.0.0.2";
 
     private final Path root;
@@ -87,7 +87,7 @@ final class Homes implements AutoCloseable {
         return node;
     }
 
-    /** Starts n1 alone and joins n2 and n3 to it, as {@code setup} and {@code join} do. */
+    /** Starts n1 by itself and joins n2 and n3 to it, as {@code setup} and {@code join} do. */
     void grow() {
         start("n1");
         start("n2", "n1");
@@ -105,7 +105,7 @@ final class Homes implements AutoCloseable {
         Stream.of(homes).forEach(home -> Objects.requireNonNull(running.remove(home)).close());
     }
 
-    /** Gives nodes other ports from their next start on. */
+    /** Assigns new ports to the nodes, effective from their next start. */
     void move(String... homes) {
         Stream.of(homes).forEach(home -> ports.put(home, freePort()));
     }
@@ -152,7 +152,10 @@ final class Homes implements AutoCloseable {
         return problems.getOrDefault(home, "");
     }
 
-    /** Returns why the node asked to be stopped; empty if it has not. */
+    /**
+     * Returns the reason for which the node requested its shutdown, or an empty string if it has
+     * not.
+     */
     String stopReason(String home) {
         return stopReasons.getOrDefault(home, "");
     }
@@ -183,7 +186,8 @@ final class Homes implements AutoCloseable {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             assertTrue(
-                    TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) < Heard.WAIT_S,
+                    TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs)
+                            < RecordingListener.TIMEOUT_S,
                     "timed out");
             LockSupport.parkNanos(2_000_000);
         }

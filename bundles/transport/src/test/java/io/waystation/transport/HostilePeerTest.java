@@ -23,32 +23,32 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Peers that say what they should not, next to two nodes that go on talking: n1 and n3. The names
- * n2 and n4 are for who comes over a plain socket.
+ * Tests misbehaving peers while the healthy nodes n1 and n3 stay connected. The raw socket peers
+ * use the ids n2 and n4.
  */
 class HostilePeerTest {
     private static final NodeId N2 = new NodeId("n2");
 
     private final Cluster cluster = new Cluster("n1", "n2", "n3", "n4");
-    private final TcpTransport called = cluster.start("n3", 0);
+    private final TcpTransport acceptor = cluster.start("n3", 0);
     private final LogLines log = new LogLines();
-    private final Heard heard = new Heard();
-    private final Heard caller = new Heard();
-    private final NodeChannel channel = cluster.start("n1", 0).open("c", caller);
+    private final RecordingListener acceptorEvents = new RecordingListener();
+    private final RecordingListener initiatorEvents = new RecordingListener();
+    private final NodeChannel channel = cluster.start("n1", 0).open("c", initiatorEvents);
 
     @BeforeEach
     void connect() {
-        called.open("c", heard);
-        heard.await("+n1");
-        caller.await("+n3");
+        acceptor.open("c", acceptorEvents);
+        acceptorEvents.await("+n1");
+        initiatorEvents.await("+n3");
     }
 
     @AfterEach
-    void othersAreNotHarmed() {
+    void assertHealthyNodesUnaffected() {
         assertTrue(channel.send(new NodeId("n3"), text("still here")));
-        List<String> lines = heard.await(seen -> seen.contains("n1: still here"));
+        List<String> lines = acceptorEvents.await(seen -> seen.contains("n1: still here"));
         assertFalse(lines.contains("-n1"));
-        caller.await("+n3");
+        initiatorEvents.await("+n3");
         log.close();
         cluster.close();
     }
@@ -60,27 +60,27 @@ class HostilePeerTest {
         for (int i = 0; i < 50; i++) {
             byte[] bytes = new byte[Integer.BYTES + random.nextInt(4_000)];
             random.nextBytes(bytes);
-            try (RawPeer peer = new RawPeer(called.port())) {
+            try (RawPeer peer = new RawPeer(acceptor.port())) {
                 peer.send(bytes);
                 assertTrue(peer.isClosed());
             } catch (IOException e) {
-                // Closed while the rest was sent.
+                // The node closed the connection while the remaining bytes were being sent.
             }
         }
-        // That nodes which do not run are called in vain is told after a while, too.
+        // Failed attempts to dial the stopped nodes are also logged after a while.
         List<String> lines = new ArrayList<>(log.with("/127.0.0.1"));
         lines.removeIf(line -> line.contains("is unreachable"));
-        // This thread may stand still before it speaks.
+        // This thread may pause before it sends, which causes a handshake timeout.
         lines.removeIf(line -> line.contains("says nothing"));
-        // Told again after a minute.
+        // The same refusal is logged again after a minute.
         long linesMax = 1 + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - startNs);
         assertTrue(!lines.isEmpty() && lines.size() <= linesMax, lines::toString);
         assertTrue(lines.getFirst().contains("uses an unknown protocol"), lines::toString);
     }
 
     @Test
-    void whoDoesNotKnowTheSecretIsRefused() throws IOException {
-        try (RawPeer peer = new RawPeer(called.port())) {
+    void wrongSecretIsRefused() throws IOException {
+        try (RawPeer peer = new RawPeer(acceptor.port())) {
             peer.prove(N2, "a guess at the secret");
             assertTrue(peer.isClosed());
         }
@@ -88,23 +88,23 @@ class HostilePeerTest {
     }
 
     @Test
-    void whatAnotherConnectionProvedIsRefused() throws IOException {
-        byte[][] said;
-        try (RawPeer peer = new RawPeer(called.port())) {
-            said = peer.prove(N2, Cluster.SECRET);
+    void replayedProofIsRefused() throws IOException {
+        byte[][] captured;
+        try (RawPeer peer = new RawPeer(acceptor.port())) {
+            captured = peer.prove(N2, Cluster.SECRET);
             peer.receive(Credentials.PROOF_BYTES);
         }
-        try (RawPeer peer = new RawPeer(called.port())) {
-            peer.send(said[0]);
-            peer.send(said[1]);
+        try (RawPeer peer = new RawPeer(acceptor.port())) {
+            peer.send(captured[0]);
+            peer.send(captured[1]);
             assertTrue(peer.isClosed());
         }
         assertEquals(1, log.with("cluster.secret").size());
     }
 
     @Test
-    void whoSendsBackWhatHeHeardIsRefused() throws IOException {
-        try (RawPeer peer = new RawPeer(called.port())) {
+    void reflectedProofIsRefused() throws IOException {
+        try (RawPeer peer = new RawPeer(acceptor.port())) {
             peer.send(peer.receiveHello());
             peer.send(peer.receive(Credentials.PROOF_BYTES));
             assertTrue(peer.isClosed());
@@ -113,15 +113,15 @@ class HostilePeerTest {
     }
 
     @Test
-    void whoIsThisNodeOrAlreadyConnectedAndCalledIsRefused() throws IOException {
-        try (RawPeer itself = new RawPeer(called.port());
-                RawPeer first = new RawPeer(called.port());
-                RawPeer second = new RawPeer(called.port())) {
+    void ownIdAndAlreadyConnectedIdAreRefused() throws IOException {
+        try (RawPeer itself = new RawPeer(acceptor.port());
+                RawPeer first = new RawPeer(acceptor.port());
+                RawPeer second = new RawPeer(acceptor.port())) {
             itself.prove(new NodeId("n3"), Cluster.SECRET);
             assertTrue(itself.isClosed());
             first.agree(new NodeId("n4"));
-            heard(first, "c");
-            heard.await("+n1", "+n4");
+            openChannel(first, "c");
+            acceptorEvents.await("+n1", "+n4");
             second.greet(new NodeId("n4"));
             assertTrue(second.isClosed());
         }
@@ -131,7 +131,7 @@ class HostilePeerTest {
 
     @Test
     void anOlderProtocolIsRefused() throws IOException {
-        try (RawPeer peer = new RawPeer(called.port())) {
+        try (RawPeer peer = new RawPeer(acceptor.port())) {
             byte[] hello = new Credentials(N2, Cluster.SECRET).hello();
             hello[Integer.BYTES + 1] = 0;
             peer.send(hello);
@@ -140,17 +140,20 @@ class HostilePeerTest {
         assertEquals(1, log.with("uses version 0").size());
     }
 
-    /** A node of its own for those who say nothing: the others wait longer for each other. */
-    private static TcpTransport asInProduction() {
+    /**
+     * Starts a separate node with the production idle timeout, because the shared cluster uses a
+     * much longer one.
+     */
+    private static TcpTransport startWithDefaultTimeout() {
         String[] entries = {"n2@127.0.0.1:1", "n3@127.0.0.1:1"};
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         return TcpTransport.start(new NodeId("n3"), entries, address, Cluster.SECRET);
     }
 
     @Test
-    void whoSaysNothingIsNotWaitedFor() throws IOException {
-        try (TcpTransport node = asInProduction()) {
-            node.open("c", new Heard());
+    void idleHandshakeTimesOut() throws IOException {
+        try (TcpTransport node = startWithDefaultTimeout()) {
+            node.open("c", new RecordingListener());
             List<RawPeer> peers = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
                 peers.add(new RawPeer(node.port()));
@@ -161,27 +164,27 @@ class HostilePeerTest {
             }
             try (RawPeer peer = new RawPeer(node.port())) {
                 peer.agree(N2);
-                heard(peer, "c");
+                openChannel(peer, "c");
             }
         }
     }
 
     @Test
-    void framesThatWereNotSentLikeThisEndTheConnection() throws IOException {
+    void corruptFramesCloseTheConnection() throws IOException {
         byte[] wrongChecksum = RawPeer.frame(1, text("changed"));
-        wrongChecksum[Frames.HEAD_BYTES] ^= 1;
+        wrongChecksum[Frames.HEADER_BYTES] ^= 1;
         byte[] wrongChannel = RawPeer.frame(1, text("changed"));
-        wrongChannel[Frames.HEAD_BYTES - 1] ^= 2;
+        wrongChannel[Frames.HEADER_BYTES - 1] ^= 2;
         byte[] tooLong = ByteBuffer.allocate(16).putInt(Frames.MESSAGE_BYTES_MAX + 9).array();
         byte[] negative = ByteBuffer.allocate(16).putInt(-1).array();
         byte[] tooShort = ByteBuffer.allocate(16).putInt(3).array();
-        byte[] strangeWord = RawPeer.frame(Frames.CONTROL, ByteBuffer.wrap(new byte[] {9}));
+        byte[] unknownControl = RawPeer.frame(Frames.CONTROL, ByteBuffer.wrap(new byte[] {9}));
         int ended = 0;
         for (byte[] bad :
-                List.of(wrongChecksum, wrongChannel, tooLong, negative, tooShort, strangeWord)) {
-            try (RawPeer peer = new RawPeer(called.port())) {
+                List.of(wrongChecksum, wrongChannel, tooLong, negative, tooShort, unknownControl)) {
+            try (RawPeer peer = new RawPeer(acceptor.port())) {
                 peer.agree(N2);
-                int number = heard(peer, "c");
+                int number = openChannel(peer, "c");
                 peer.send(RawPeer.frame(number, text("good")));
                 peer.send(bad);
                 peer.send(RawPeer.frame(number, text("behind it")));
@@ -189,15 +192,16 @@ class HostilePeerTest {
             }
             int expected = ++ended;
             List<String> lines =
-                    heard.await(seen -> seen.stream().filter("-n2"::equals).count() == expected);
+                    acceptorEvents.await(
+                            seen -> seen.stream().filter("-n2"::equals).count() == expected);
             assertEquals("n2: good", lines.get(lines.size() - 2));
         }
-        assertFalse(heard.lines().contains("n2: behind it"));
+        assertFalse(acceptorEvents.lines().contains("n2: behind it"));
         assertEquals(1, log.with("wrong checksum").size());
     }
 
-    /** Opens a channel at the raw end; returns the number of the called end. */
-    private static int heard(RawPeer peer, String channel) throws IOException {
+    /** Opens a channel on the raw peer, and returns the id of the accepting node's endpoint. */
+    private static int openChannel(RawPeer peer, String channel) throws IOException {
         ByteBuffer opened = ByteBuffer.allocate(5 + channel.length());
         opened.put((byte) 1).putInt(1).put(text(channel)).flip();
         peer.send(RawPeer.frame(Frames.CONTROL, opened));
@@ -212,53 +216,54 @@ class HostilePeerTest {
 
     @Test
     void aSecondConnectionOfAPeerReplacesTheFirst() throws IOException {
-        try (RawPeer first = new RawPeer(called.port());
-                RawPeer second = new RawPeer(called.port())) {
+        try (RawPeer first = new RawPeer(acceptor.port());
+                RawPeer second = new RawPeer(acceptor.port())) {
             first.agree(N2);
-            heard(first, "c");
-            heard.await("+n1", "+n2");
+            openChannel(first, "c");
+            acceptorEvents.await("+n1", "+n2");
             second.agree(N2);
-            int number = heard(second, "c");
+            int number = openChannel(second, "c");
             assertTrue(first.isClosed());
             second.send(RawPeer.frame(number, text("second")));
-            heard.await("+n1", "+n2", "-n2", "+n2", "n2: second");
+            acceptorEvents.await("+n1", "+n2", "-n2", "+n2", "n2: second");
         }
-        heard.await(lines -> lines.size() == 6);
+        acceptorEvents.await(lines -> lines.size() == 6);
     }
 
     @Test
-    void forWhoReadsNothingNoMoreIsKeptThanTheBound() throws IOException {
-        try (RawPeer peer = new RawPeer(called.port())) {
+    void sendQueueIsBoundedForPeerThatDoesNotRead() throws IOException {
+        try (RawPeer peer = new RawPeer(acceptor.port())) {
             peer.agree(N2);
-            Heard bound = new Heard();
-            NodeChannel own = called.open("bounded", bound);
-            heard(peer, "bounded");
-            bound.await("+n2");
+            RecordingListener events = new RecordingListener();
+            NodeChannel own = acceptor.open("bounded", events);
+            openChannel(peer, "bounded");
+            events.await("+n2");
             ByteBuffer message = ByteBuffer.allocate(1 << 20);
-            int taken = 0;
+            int accepted = 0;
             while (own.send(N2, message)) {
-                taken++;
+                accepted++;
                 peer.send(RawPeer.frame(Frames.CONTROL, ByteBuffer.allocate(0)));
             }
             assertTrue(own.isConnected(N2));
-            // What the system's buffers hold comes on top.
-            assertTrue(taken >= 63 && taken <= 100, taken + " MiB");
+            // The operating system's socket buffers add to the 64 MiB queue limit.
+            assertTrue(accepted >= 63 && accepted <= 100, accepted + " MiB");
         }
     }
 
     @Test
-    void whoFallsSilentIsGivenUp() throws IOException {
-        try (TcpTransport node = asInProduction();
+    void idleConnectionIsClosed() throws IOException {
+        try (TcpTransport node = startWithDefaultTimeout();
                 RawPeer peer = new RawPeer(node.port())) {
-            Heard own = new Heard();
+            RecordingListener own = new RecordingListener();
             node.open("c", own);
-            // Before it agrees: afterwards this thread may stand still while the time runs.
+            // Start the clock before the handshake, because this thread may pause afterwards while
+            // the timeout is running.
             long startNs = System.nanoTime();
             peer.agree(N2);
-            heard(peer, "c");
+            openChannel(peer, "c");
             own.await("+n2", "-n2");
-            long silentMs = (System.nanoTime() - startNs) / 1_000_000;
-            assertTrue(silentMs >= 2_000, silentMs + " ms");
+            long idleMs = (System.nanoTime() - startNs) / 1_000_000;
+            assertTrue(idleMs >= 2_000, idleMs + " ms");
         }
     }
 }

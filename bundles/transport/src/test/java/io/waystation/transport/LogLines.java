@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Refusals that are logged while this is open. */
+/** Captures the lines of one logger, by default that of connection refusals, until it is closed. */
 final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger;
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();

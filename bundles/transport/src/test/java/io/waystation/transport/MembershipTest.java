@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A node that loses its data rejoins its cluster, and nodes of different clusters stay apart. */
+/**
+ * Tests that a node that loses its data rejoins its cluster, and that nodes of different clusters
+ * do not connect.
+ */
 final class MembershipTest {
     private static final String FOREIGN = "FOREIGN_CLUSTER";
     private static final List<String> ALL = List.of("n1", "n2", "n3");
@@ -105,7 +108,7 @@ final class MembershipTest {
     @Test
     @Tag("full")
     @Tag("recovery")
-    void emptiedNodeWithADamagedRecordWaitsUntilAPeerCalls() throws IOException {
+    void emptiedNodeWithADamagedRecordWaitsUntilAPeerConnects() throws IOException {
         homes.grow();
         homes.stop("n1", "n2", "n3");
         homes.emptyData("n1");
@@ -186,16 +189,16 @@ final class MembershipTest {
         homes.start("n1");
         homes.start("n2");
         homes.stop("n1");
-        Heard heard = new Heard();
-        homes.node("n2").open("c", heard);
-        homes.start("n1", "n2").open("c", new Heard());
+        RecordingListener listener = new RecordingListener();
+        homes.node("n2").open("c", listener);
+        homes.start("n1", "n2").open("c", new RecordingListener());
 
         for (String node : List.of("n1", "n2")) {
             await(() -> !homes.alarm(node, FOREIGN).isEmpty());
             assertTrue(homes.alarm(node, FOREIGN).contains(id("n1").orElseThrow().value()));
             assertTrue(homes.alarm(node, FOREIGN).contains(id("n2").orElseThrow().value()));
         }
-        assertEquals(List.of(), heard.lines());
+        assertEquals(List.of(), listener.lines());
         assertEquals(1, homes.node("n2").nodes().size());
     }
 
@@ -224,9 +227,9 @@ final class MembershipTest {
         writeOldState("n3", 2, "other");
         homes.start("n3");
         homes.node("n3").followController("other");
-        homes.node("n3").open("c", new Heard());
+        homes.node("n3").open("c", new RecordingListener());
         homes.start("n2", "n1");
-        NodeChannel channel = homes.start("n1", "n2", "n3").open("c", new Heard());
+        NodeChannel channel = homes.start("n1", "n2", "n3").open("c", new RecordingListener());
         await(() -> channel.isConnected(new NodeId("n3")));
 
         awaitConfirmed("n1", "abc");

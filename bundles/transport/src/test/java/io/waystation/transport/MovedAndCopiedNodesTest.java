@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Nodes find each other at new addresses, and tell a moved node from a copy of one. */
+/** Tests that nodes find each other at new addresses, and distinguish a moved node from a copy. */
 final class MovedAndCopiedNodesTest {
     private static final String DUPLICATE = "DUPLICATE_NODE";
 
@@ -40,14 +40,14 @@ final class MovedAndCopiedNodesTest {
     @Test
     @Tag("full")
     @Tag("recovery")
-    void grownClusterMeetsAfterAllNodesHaveMoved() {
+    void grownClusterReconnectsAfterAllNodesHaveMoved() {
         homes.grow();
         homes.stop("n1", "n2", "n3");
         homes.move("n1", "n2", "n3");
 
         homes.start("n1");
-        NodeChannel channel = homes.start("n2", "n1").open("c", new Heard());
-        homes.start("n3", "n1").open("c", new Heard());
+        NodeChannel channel = homes.start("n2", "n1").open("c", new RecordingListener());
+        homes.start("n3", "n1").open("c", new RecordingListener());
 
         await(() -> channel.isConnected(new NodeId("n3")));
         await(() -> Homes.read(homes.record("n1")).contains("n3@" + homes.address("n3")));
@@ -57,9 +57,9 @@ final class MovedAndCopiedNodesTest {
     @ParameterizedTest
     @CsvSource({"n1,n2", "n2,n1"})
     void copyIsRefusedAndTheOriginalStaysConnected(String original, String peer) {
-        Heard heard = new Heard();
-        homes.start(peer).open("c", heard);
-        NodeChannel channel = homes.start(original, peer).open("c", new Heard());
+        RecordingListener listener = new RecordingListener();
+        homes.start(peer).open("c", listener);
+        NodeChannel channel = homes.start(original, peer).open("c", new RecordingListener());
         await(() -> channel.isConnected(new NodeId(peer)));
 
         String copy = original + "-copy";
@@ -70,22 +70,22 @@ final class MovedAndCopiedNodesTest {
         assertTrue(alarm.contains(":" + homes.port(original) + " stays connected"), alarm);
         assertTrue(alarm.contains(":" + homes.port(copy) + " was refused"), alarm);
         assertTrue(channel.send(new NodeId(peer), text("still here")));
-        heard.await("+" + original, original + ": still here");
+        listener.await("+" + original, original + ": still here");
         assertEquals("", homes.stopReason(original));
         assertEquals(homes.address(original), homes.node(peer).address(new NodeId(original)));
     }
 
-    /** The raw peer stands for a process whose machine lost power: its connection stays open. */
+    /** The raw peer simulates a process whose machine lost power, so its connection stays open. */
     @Test
     @Tag("full")
     @Tag("recovery")
     void nodeThatRestartsElsewhereBeforeItsConnectionTimesOutIsAdmitted() throws IOException {
-        Heard heard = new Heard();
-        homes.start("n2").open("c", heard);
+        RecordingListener listener = new RecordingListener();
+        homes.start("n2").open("c", listener);
         try (RawPeer dead = new RawPeer(Homes.HOST, homes.port("n2"))) {
             dead.agree(new NodeId("n1"));
-            homes.start("n1", "n2").open("c", new Heard());
-            heard.await("+n1");
+            homes.start("n1", "n2").open("c", new RecordingListener());
+            listener.await("+n1");
         }
         assertEquals("", homes.stopReason("n1"));
         assertEquals(List.of(), homes.node("n2").alarms());

@@ -13,7 +13,9 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
-/** The calling end of a connection, over a plain socket: says what it is told to. */
+/**
+ * The initiating end of a connection on a plain socket, with which a test can send arbitrary bytes.
+ */
 final class RawPeer implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
@@ -24,7 +26,7 @@ final class RawPeer implements AutoCloseable {
 
     RawPeer(String host, int port) throws IOException {
         socket = new Socket(host, port);
-        socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(Heard.WAIT_S));
+        socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(RecordingListener.TIMEOUT_S));
         in = new DataInputStream(socket.getInputStream());
     }
 
@@ -44,24 +46,27 @@ final class RawPeer implements AutoCloseable {
         return ByteBuffer.allocate(head.length + id.length).put(head).put(id).array();
     }
 
-    /** Says hello and proves; what was said is returned, for who wants to say it again. */
+    /** Sends a hello and a proof, and returns both so that a test can replay them. */
     byte[][] prove(NodeId self, String secret) throws IOException {
         Credentials credentials = new Credentials(self, secret);
         byte[] hello = credentials.hello();
         send(hello);
-        byte[] proof = credentials.proof(Side.CALLER, hello, receiveHello());
+        byte[] proof = credentials.proof(Side.INITIATOR, hello, receiveHello());
         send(proof);
         return new byte[][] {hello, proof};
     }
 
-    /** A whole handshake. */
+    /** Performs the complete handshake. */
     void agree(NodeId self) throws IOException {
         greet(self);
         send(Handshake.AGREED);
         receive(1);
     }
 
-    /** The handshake up to the agreement. All raw peers with one id are the same process. */
+    /**
+     * Performs the handshake up to, but excluding, the agreement. All raw peers with the same node
+     * id appear as the same process.
+     */
     void greet(NodeId self) throws IOException {
         prove(self, Cluster.SECRET);
         receive(Credentials.PROOF_BYTES);
@@ -76,7 +81,10 @@ final class RawPeer implements AutoCloseable {
         return bytes;
     }
 
-    /** Waits for the other end to close; what it sends before is thrown away. */
+    /**
+     * Waits for the other end to close the connection, discarding any data. Returns false on a
+     * timeout.
+     */
     boolean isClosed() {
         try {
             byte[] rest = new byte[65_536];

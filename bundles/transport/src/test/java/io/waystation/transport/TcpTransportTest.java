@@ -32,28 +32,30 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Channels between nodes over real sockets. */
+/** Tests channels between nodes over real sockets. */
 class TcpTransportTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
     private static final NodeId N3 = new NodeId("n3");
 
     @Test
-    void eachReachesEachInOrder() {
+    void connectsAllNodesAndDeliversInOrder() {
         try (Cluster cluster = Cluster.started(3)) {
-            Heard[] heard = {new Heard(), new Heard(), new Heard()};
+            RecordingListener[] listener = {
+                new RecordingListener(), new RecordingListener(), new RecordingListener()
+            };
             List<NodeChannel> channels = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                channels.add(cluster.transport("n" + (i + 1)).open("c", heard[i]));
+                channels.add(cluster.transport("n" + (i + 1)).open("c", listener[i]));
             }
-            heard[0].await(lines -> Set.copyOf(lines).equals(Set.of("+n2", "+n3")));
-            heard[1].await(lines -> Set.copyOf(lines).equals(Set.of("+n1", "+n3")));
-            heard[2].await(lines -> Set.copyOf(lines).equals(Set.of("+n1", "+n2")));
+            listener[0].await(lines -> Set.copyOf(lines).equals(Set.of("+n2", "+n3")));
+            listener[1].await(lines -> Set.copyOf(lines).equals(Set.of("+n1", "+n3")));
+            listener[2].await(lines -> Set.copyOf(lines).equals(Set.of("+n1", "+n2")));
             for (int i = 0; i < 10_000; i++) {
                 assertTrue(channels.get(0).send(N3, text("" + i)));
                 assertTrue(channels.get(1).send(N3, text("" + i)));
             }
-            List<String> lines = heard[2].await(seen -> seen.size() == 20_002);
+            List<String> lines = listener[2].await(seen -> seen.size() == 20_002);
             List<String> expected = IntStream.range(0, 10_000).mapToObj(i -> "n1: " + i).toList();
             assertEquals(expected, lines.stream().filter(l -> l.startsWith("n1")).toList());
             assertEquals(10_000, lines.stream().filter(l -> l.startsWith("n2")).count());
@@ -65,13 +67,14 @@ class TcpTransportTest {
     @Test
     void aSuspendedChannelIsDisconnectedAtBothEndsUntilItResumes() {
         try (Cluster cluster = Cluster.started(2)) {
-            Heard own = new Heard();
-            Heard peer = new Heard();
-            Heard other = new Heard();
+            RecordingListener own = new RecordingListener();
+            RecordingListener peer = new RecordingListener();
+            RecordingListener other = new RecordingListener();
             NodeChannel suspended = cluster.transport("n1").open("c", own);
             NodeChannel remote = cluster.transport("n2").open("c", peer);
             cluster.transport("n1").open("other", other);
-            NodeChannel remoteOther = cluster.transport("n2").open("other", new Heard());
+            NodeChannel remoteOther =
+                    cluster.transport("n2").open("other", new RecordingListener());
             own.await("+n2");
             peer.await("+n1");
 
@@ -91,11 +94,11 @@ class TcpTransportTest {
     }
 
     @Test
-    void ordersEachSenderOfManyOnOneChannel() throws InterruptedException {
+    void preservesOrderPerSendingThread() throws InterruptedException {
         try (Cluster cluster = Cluster.started(2)) {
-            Heard heard = new Heard();
-            Heard sender = new Heard();
-            cluster.transport("n1").open("c", heard);
+            RecordingListener listener = new RecordingListener();
+            RecordingListener sender = new RecordingListener();
+            cluster.transport("n1").open("c", listener);
             NodeChannel channel = cluster.transport("n2").open("c", sender);
             sender.await("+n1");
             List<Thread> threads =
@@ -108,7 +111,7 @@ class TcpTransportTest {
             for (Thread thread : threads) {
                 thread.join();
             }
-            List<String> lines = heard.await(seen -> seen.size() == 4 * 5_000 + 1);
+            List<String> lines = listener.await(seen -> seen.size() == 4 * 5_000 + 1);
             for (int t = 0; t < 4; t++) {
                 String prefix = "n2: t" + t + " ";
                 assertEquals(
@@ -123,7 +126,7 @@ class TcpTransportTest {
     private static void sendAll(NodeChannel channel, String prefix) {
         for (int i = 0; i < 5_000; i++) {
             if (!channel.send(N1, text(prefix + i))) {
-                throw new AssertionError("not taken");
+                throw new AssertionError("send was rejected");
             }
         }
     }
@@ -153,24 +156,25 @@ class TcpTransportTest {
 
                                 @Override
                                 public void disconnected(NodeId peer) {
-                                    // Would leave the latch where it is.
+                                    // A disconnect needs no handling, because the latch would time
+                                    // out.
                                 }
                             });
-            Heard sender = new Heard();
+            RecordingListener sender = new RecordingListener();
             NodeChannel channel = cluster.transport("n1").open("c", sender);
             sender.await("+n2");
             for (byte[] message : sent) {
                 assertTrue(channel.send(N2, ByteBuffer.wrap(message)));
             }
-            assertTrue(isDown(equal));
+            assertTrue(awaitLatch(equal));
             ByteBuffer tooLong = ByteBuffer.allocate(Frames.MESSAGE_BYTES_MAX + 1);
             assertThrows(WaystationException.class, () -> channel.send(N2, tooLong));
         }
     }
 
-    private static boolean isDown(CountDownLatch latch) {
+    private static boolean awaitLatch(CountDownLatch latch) {
         try {
-            return latch.await(Heard.WAIT_S, TimeUnit.SECONDS);
+            return latch.await(RecordingListener.TIMEOUT_S, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -179,8 +183,8 @@ class TcpTransportTest {
     @Test
     void aChannelThatIsClosedAndOpenedAgainIsANewConnectionToBothEnds() {
         try (Cluster cluster = Cluster.started(2)) {
-            Heard first = new Heard();
-            Heard other = new Heard();
+            RecordingListener first = new RecordingListener();
+            RecordingListener other = new RecordingListener();
             NodeChannel here = cluster.transport("n1").open("c", first);
             NodeChannel there = cluster.transport("n2").open("c", other);
             first.await("+n2");
@@ -190,7 +194,7 @@ class TcpTransportTest {
             other.await("+n1", "-n1");
             assertFalse(there.isConnected(N1));
             assertFalse(there.send(N1, text("lost")));
-            Heard second = new Heard();
+            RecordingListener second = new RecordingListener();
             cluster.transport("n1").open("c", second);
             other.await("+n1", "-n1", "+n1");
             assertTrue(there.send(N1, text("new")));
@@ -200,18 +204,18 @@ class TcpTransportTest {
     }
 
     @Test
-    void aNodeThatComesBackIsHeardOf() {
+    void reportsReconnectOfRestartedNode() {
         try (Cluster cluster = Cluster.started(2)) {
-            Heard here = new Heard();
+            RecordingListener here = new RecordingListener();
             cluster.transport("n1").open("c", here);
             TcpTransport before = cluster.transport("n2");
-            Heard there = new Heard();
+            RecordingListener there = new RecordingListener();
             before.open("c", there);
             there.await("+n1");
             before.close();
             there.await("+n1", "-n1");
-            Heard again = new Heard();
-            NodeChannel channel = cluster.startAgain("n2").open("c", again);
+            RecordingListener again = new RecordingListener();
+            NodeChannel channel = cluster.restart("n2").open("c", again);
             again.await("+n1");
             assertTrue(channel.send(N1, text("back")));
             here.await("+n2", "-n2", "+n2", "n2: back");
@@ -219,9 +223,9 @@ class TcpTransportTest {
     }
 
     @Test
-    void closesChannelsFromTheListenerToo() {
+    void listenerCanCloseItsChannel() {
         try (Cluster cluster = Cluster.started(2)) {
-            Heard other = new Heard();
+            RecordingListener other = new RecordingListener();
             NodeChannel[] own = new NodeChannel[1];
             CountDownLatch isSet = new CountDownLatch(1);
             own[0] =
@@ -231,7 +235,7 @@ class TcpTransportTest {
                                     new ChannelListener() {
                                         @Override
                                         public void received(NodeId from, ByteBuffer message) {
-                                            isDown(isSet);
+                                            awaitLatch(isSet);
                                             own[0].close();
                                         }
 
@@ -249,41 +253,41 @@ class TcpTransportTest {
     }
 
     @Test
-    void whoKnowsOneNodeIsKnownToAllAlsoAfterARestart(@TempDir Path folder) throws IOException {
+    void discoversAllNodesFromOneSeedAndPersistsThem(@TempDir Path directory) throws IOException {
         Map<String, Integer> ports = Map.of("n1", freePort(), "n2", freePort(), "n3", freePort());
         Set<NodeId> all = Set.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
-        try (TcpTransport second = start(folder, ports, "n2", "n1");
-                TcpTransport third = start(folder, ports, "n3", "n2")) {
-            Heard heard = new Heard();
-            var unused = third.open("c", heard);
-            try (TcpTransport first = start(folder, ports, "n1")) {
-                first.open("c", new Heard());
-                heard.await("+n1");
+        try (TcpTransport second = start(directory, ports, "n2", "n1");
+                TcpTransport third = start(directory, ports, "n3", "n2")) {
+            RecordingListener listener = new RecordingListener();
+            var unused = third.open("c", listener);
+            try (TcpTransport first = start(directory, ports, "n1")) {
+                first.open("c", new RecordingListener());
+                listener.await("+n1");
                 assertEquals(all, first.nodes());
                 assertEquals(all, second.nodes());
                 assertEquals("127.0.0.1:" + ports.get("n3"), first.address(new NodeId("n3")));
             }
-            try (TcpTransport first = start(folder, ports, "n1")) {
+            try (TcpTransport first = start(directory, ports, "n1")) {
                 assertEquals(all, first.nodes());
-                first.open("c", new Heard());
-                heard.await("+n1", "-n1", "+n1");
+                first.open("c", new RecordingListener());
+                listener.await("+n1", "-n1", "+n1");
             }
         }
     }
 
-    /** Its settings name itself, and these. */
+    /** Starts a node whose settings list itself and the given other nodes. */
     private static TcpTransport start(
-            Path folder, Map<String, Integer> ports, String node, String... others) {
+            Path directory, Map<String, Integer> ports, String node, String... others) {
         String[] entries =
                 Stream.concat(Stream.of(node), Stream.of(others))
                         .map(each -> each + "@127.0.0.1:" + ports.get(each))
                         .toArray(String[]::new);
         return TcpTransport.start(
-                ClusterNodes.parse(new NodeId(node), folder.resolve(node), entries),
+                ClusterNodes.parse(new NodeId(node), directory.resolve(node), entries),
                 new InetSocketAddress(
                         InetAddress.getLoopbackAddress(), ports.getOrDefault(node, 0)),
                 Cluster.SECRET,
-                (int) TimeUnit.SECONDS.toMillis(Heard.WAIT_S));
+                (int) TimeUnit.SECONDS.toMillis(RecordingListener.TIMEOUT_S));
     }
 
     private static int freePort() throws IOException {

@@ -27,7 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Transports with TLS services in this process. Start greater ids first: they are called. */
+/**
+ * In-process transports with TLS services. Start the nodes with higher ids first, because they
+ * accept the connections.
+ */
 final class TlsNodes implements AutoCloseable {
     record Node(TlsService tls, TcpTransport transport) {
         TlsStatus status() {

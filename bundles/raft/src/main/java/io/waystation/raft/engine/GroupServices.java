@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 import io.waystation.raft.storage.LogMetaVotes;
 
-/** What SOFAJRaft is given to keep a member's log, vote and snapshots. */
+/** Supplies SOFAJRaft with the storage for a member's log, vote and snapshots. */
 record GroupServices(LogStorage log, LogMetaVotes votes, SnapshotStorage snapshots)
         implements JRaftServiceFactory {
     @Override
@@ -29,7 +29,7 @@ record GroupServices(LogStorage log, LogMetaVotes votes, SnapshotStorage snapsho
         return snapshots;
     }
 
-    /** Asked for, and not used by our log. */
+    /** Returns a codec that SOFAJRaft requires but that Waystation's log storage does not use. */
     @Override
     public LogEntryCodecFactory createLogEntryCodecFactory() {
         return LogEntryV2CodecFactory.getInstance();

@@ -31,7 +31,9 @@ final class InheritedLogGuard implements LogOwner {
     private volatile boolean isQuarantined;
 
     /**
-     * @param committedIndex supplies the last frame that was reported as committed
+     * Creates a guard.
+     *
+     * @param committedIndex supplies the last index that was reported as committed
      */
     InheritedLogGuard(
             MessageLog log,
@@ -45,8 +47,8 @@ final class InheritedLogGuard implements LogOwner {
     }
 
     @Override
-    public void behind(NodeId leader) {
-        listener.behind(leader);
+    public void rebuildRequired(NodeId leader) {
+        listener.rebuildRequired(leader);
     }
 
     @Override
@@ -63,11 +65,11 @@ final class InheritedLogGuard implements LogOwner {
             }
             if (new Term(request.getTerm()).hasSkippedSince(own.term())) {
                 // The election did not wait for this log, so its tail may have been acknowledged.
-                listener.cutting(conflict - 1);
+                listener.beforeTruncate(conflict - 1);
             }
             return true;
         } catch (WaystationException e) {
-            // A full quarantine logs its own error, and the leader repeats the request.
+            // A full quarantine logs its own error, and the leader retries the request.
             if (e.category() != Category.RETRY) {
                 listener.failed(e);
             }
@@ -77,13 +79,13 @@ final class InheritedLogGuard implements LogOwner {
 
     private void rebuild(NodeId leader, LogFrame first) {
         if (!isQuarantined) {
-            listener.cutting(first.index() - 1);
+            listener.beforeTruncate(first.index() - 1);
             isQuarantined = true;
-            if (!frames.isOlder(first)) {
-                listener.ahead(leader);
+            if (!frames.isInherited(first)) {
+                listener.aheadOfLeader(leader);
             }
         }
-        listener.behind(leader);
+        listener.rebuildRequired(leader);
     }
 
     private long firstConflict(AppendEntriesRequest request) {
@@ -96,7 +98,7 @@ final class InheritedLogGuard implements LogOwner {
             return NO_CONFLICT;
         }
         if (conflicts(previous, request.getPrevLogTerm())) {
-            // The leader steps back to the last common frame, if the log still has one.
+            // The leader backtracks to the last common frame, if the log still has one.
             return previous == first ? first : NO_CONFLICT;
         }
         for (int i = 0; i < request.getEntriesCount() && previous + i < bounds.lastIndex(); i++) {

@@ -17,58 +17,62 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Who belongs to a group, and its changes, one at a time. Thread-safe.
+ * Reads and changes the membership of a group, one change at a time. Thread-safe.
  *
- * <p>SOFAJRaft ceases to feed a learner that becomes a voter. So that takes two steps: it leaves,
- * and joins as a voter, which waits until it has the log. When the leader is lost in between, it is
- * outside, and begins as a learner again.
+ * <p>SOFAJRaft stops replicating to a learner that is promoted directly. A promotion therefore has
+ * two steps: the learner is removed, and then added as a voter, which waits until it has caught up.
+ * If the leader fails between the steps, the member is outside the group and starts again as a
+ * learner.
  */
 final class MemberChanges {
     private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);
 
     private final NodeImpl node;
-    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+    private final AtomicBoolean isChanging = new AtomicBoolean();
 
     MemberChanges(NodeImpl node) {
         this.node = node;
     }
 
-    /** As {@link io.waystation.raft.RaftLog#members}. */
+    /** Returns the membership as specified by {@link io.waystation.raft.RaftLog#members}. */
     @Nullable RaftMembers members() {
-        return node.isLeader() && !isUnderWay.get() ? known() : null;
+        return node.isLeader() && !isChanging.get() ? current() : null;
     }
 
-    /** As this member knows them, perhaps not committed. */
-    RaftMembers known() {
+    /** Returns this member's current configuration, which may be uncommitted. */
+    RaftMembers current() {
         return PeerIds.members(node.getCurrentConf());
     }
 
-    /** As {@link io.waystation.raft.RaftLog#change}. */
-    void change(RaftMembers wanted) {
-        if (!isUnderWay.compareAndSet(false, true)) {
+    /** Starts a change as specified by {@link io.waystation.raft.RaftLog#changeMembers}. */
+    void change(RaftMembers desired) {
+        if (!isChanging.compareAndSet(false, true)) {
             return;
         }
-        RaftMembers now = known();
-        log.info("Raft group {}: changing members from {} to {}", node.getGroupId(), now, wanted);
-        RaftMembers first = wanted;
+        RaftMembers now = current();
+        log.info("Raft group {}: changing members from {} to {}", node.getGroupId(), now, desired);
+        RaftMembers first = desired;
         for (RaftMember learner : now.learners()) {
-            first = wanted.voters().contains(learner) ? first.without(learner) : first;
+            first = desired.voters().contains(learner) ? first.without(learner) : first;
         }
-        Closure second = status -> apply(wanted, status, this::ended);
-        apply(first, Status.OK(), first.equals(wanted) ? this::ended : second);
+        Closure second = status -> apply(desired, status, this::onChangeComplete);
+        apply(first, Status.OK(), first.equals(desired) ? this::onChangeComplete : second);
     }
 
     private void apply(RaftMembers members, Status before, Closure done) {
         if (before.isOk()) {
             node.changePeers(PeerIds.of(members), done);
-            appendNothing();
+            appendEmptyEntry();
         } else {
             done.run(before);
         }
     }
 
-    /** SOFAJRaft sees that a member has caught up when that takes something, and not before. */
-    private void appendNothing() {
+    /**
+     * Appends an empty entry, because SOFAJRaft notices that a member has caught up only when the
+     * member acknowledges an entry.
+     */
+    private void appendEmptyEntry() {
         try {
             node.apply(new Task(LogEntry.EMPTY_DATA, status -> {}));
         } catch (IllegalStateException closing) {
@@ -77,13 +81,13 @@ final class MemberChanges {
         }
     }
 
-    private void ended(Status status) {
+    private void onChangeComplete(Status status) {
         if (!status.isOk()) {
             log.info(
                     "Raft group {}: membership change failed: {}",
                     node.getGroupId(),
                     status.getErrorMsg());
         }
-        isUnderWay.set(false);
+        isChanging.set(false);
     }
 }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Something proposed that is under way: tells its listener once. */
+/** An in-flight proposal, which notifies its listener exactly once. */
 final class Proposal implements Closure {
     private static final Logger log = LoggerFactory.getLogger(Proposal.class);
 
@@ -26,24 +26,28 @@ final class Proposal implements Closure {
 
     void applied(long index) {
         if (isDone.compareAndSet(false, true)) {
-            tell(listener, index, null);
+            notifyListener(listener, index, null);
         }
     }
 
-    /** Called by SOFAJRaft when it was not taken, or nobody knows what becomes of it. */
+    /** Called by SOFAJRaft when the proposal was rejected or its outcome is unknown. */
     @Override
     public void run(Status status) {
         if (isDone.compareAndSet(false, true)) {
-            String why = "This node is no longer the leader; the proposal may still commit: ";
-            tell(listener, 0, new WaystationException(Category.RETRY, why + status.getErrorMsg()));
+            String reason = "This node is no longer the leader; the proposal may still commit: ";
+            notifyListener(
+                    listener,
+                    0,
+                    new WaystationException(Category.RETRY, reason + status.getErrorMsg()));
         }
     }
 
-    static void refuse(ProposalListener listener, Category category, String why) {
-        tell(listener, 0, new WaystationException(category, why + "; nothing was proposed"));
+    static void refuse(ProposalListener listener, Category category, String reason) {
+        notifyListener(
+                listener, 0, new WaystationException(category, reason + "; nothing was proposed"));
     }
 
-    private static void tell(
+    private static void notifyListener(
             ProposalListener listener, long index, @Nullable WaystationException failure) {
         try {
             listener.done(index, failure);

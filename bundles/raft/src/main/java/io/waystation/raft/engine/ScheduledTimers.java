@@ -8,8 +8,8 @@ import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 
 /**
- * Found by SOFAJRaft as a service, before the one that it brings: whose four timers of each group
- * wake a processor a thousand times a second, each.
+ * Replaces SOFAJRaft's default timer factory through its service loader. The default creates four
+ * timers per group, each of which wakes a CPU a thousand times a second.
  */
 @SPI(priority = 1)
 public final class ScheduledTimers implements RaftTimerFactory {

@@ -26,15 +26,15 @@ final class SeededLog {
 
     private SeededLog() {}
 
-    /** See {@link io.waystation.raft.RaftGroups#seed}. */
+    /** Writes the files as specified by {@link io.waystation.raft.RaftGroups#seed}. */
     static void write(
             RaftGroupOptions options, RaftStateMachine machine, long index, GroupStore store) {
         StoreFrames frames = new StoreFrames(store);
-        RaftOptions forced = new RaftOptions();
-        forced.setSyncMeta(true);
+        RaftOptions withFsync = new RaftOptions();
+        withFsync.setSyncMeta(true);
         LocalSnapshotStorage snapshots =
                 new LocalSnapshotStorage(
-                        options.folder().resolve("snapshots").toString(), null, forced);
+                        options.directory().resolve("snapshots").toString(), null, withFsync);
         SnapshotWriter writer = snapshots.init(null) ? snapshots.create() : null;
         if (writer == null) {
             throw failed(options, "the directory cannot be created");
@@ -45,7 +45,7 @@ final class SeededLog {
         AtomicReference<Status> saved = new AtomicReference<>(Status.OK());
         try (writer) {
             writer.saveMeta(meta.build());
-            new Machine(options.name(), options.self().node(), machine, frames)
+            new StateMachineBridge(options.name(), options.self().node(), machine, frames)
                     .onSnapshotSave(writer, saved::set);
         } catch (IOException e) {
             throw failed(options, e.toString());
@@ -55,13 +55,14 @@ final class SeededLog {
         if (!Status.OK().equals(saved.get()) || snapshots.getLastSnapshotIndex() != index) {
             throw failed(options, String.valueOf(saved.get()));
         }
-        frames.restart(index + 1);
+        frames.reset(index + 1);
         new LogMetaVotes(store.log().meta()).setTerm(TERM);
-        MemberNumber.keep(store.log().meta(), Term.NONE, options.self().number());
+        MemberNumber.save(store.log().meta(), Term.NONE, options.self().number());
     }
 
     private static WaystationException failed(RaftGroupOptions options, String cause) {
         return new WaystationException(
-                Category.ERROR, "Failed to write a snapshot in " + options.folder() + ": " + cause);
+                Category.ERROR,
+                "Failed to write a snapshot in " + options.directory() + ": " + cause);
     }
 }

@@ -32,30 +32,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A member that SOFAJRaft runs, with its channel and its threads. Thread-safe.
+ * A SOFAJRaft node with its channel and worker threads. Thread-safe.
  *
- * <p>Members that have lost the connection to their leader suspect that it is gone, and do not wait
- * for the whole election timeout. Each still asks the others before it stands (SOFAJRaft's
- * pre-vote), and those that hear from the leader say no: a single broken connection elects nobody.
- * With the next change of term or vote a leader is as safe as before. A member that has just
- * started waits longer, but votes for others at once.
+ * <p>A follower that loses its connection to the leader suspects a failure and shortens its
+ * election timeout. It still runs a pre-vote, which members that receive the leader's heartbeats
+ * reject, so a single broken connection causes no election. The next change of term or vote
+ * restores the normal timeout. A recently started member waits longer before it becomes a
+ * candidate, but votes for others without that delay.
  */
-final class SofaMember implements GroupChannel.Watch, AutoCloseable {
-    /** How long a suspected leader is waited for, and the random part. */
-    private static final int SUSPICION_MS = 100;
+final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable {
+    /** The election timeout while the leader is suspected, to which the random delay is added. */
+    private static final int SUSPECT_TIMEOUT_MS = 100;
 
-    /** Of an election timeout, for a sign of life: as SOFAJRaft has it. */
-    private static final int HEARTBEATS = 10;
+    /** The number of heartbeats per election timeout, which matches SOFAJRaft's default. */
+    private static final int HEARTBEATS_PER_TIMEOUT = 10;
 
-    /** Half of what SOFAJRaft's queues hold, so that they never refuse one. */
+    /**
+     * The maximum number of in-flight proposals. It is half the capacity of SOFAJRaft's queues, so
+     * that they never overflow.
+     */
     static final int PROPOSALS_MAX = 1024;
 
     private static final int QUEUE_LENGTH = 2 * PROPOSALS_MAX;
     private static final int RPC_TIMEOUTS = 3;
     private static final int REQUEST_BYTES = 256 << 10;
-    private static final int REQUESTS_UNDER_WAY = 64;
+    private static final int REQUESTS_IN_FLIGHT_MAX = 64;
     private static final int WORKERS = 4;
-    private static final int WORK_MAX = 1024;
+    private static final int WORKER_QUEUE_LENGTH = 1024;
     private static final int IDLE_S = 30;
 
     private final VoteGate gate;
@@ -67,19 +70,19 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
     private final RaftTimes times;
     private final long startedNs = System.nanoTime();
 
-    /** Held while it is decided how long a leader is waited for. */
-    private final Object pace = new Object();
+    /** Serializes the changes of the election timeout that follow connection events. */
+    private final Object timeoutLock = new Object();
 
     private boolean isClosed;
 
     /**
-     * What a member is.
+     * The configuration of a member.
      *
-     * @param voters when its log is new; none when it joins a group that there is
-     * @param snapshotUri for the snapshots' storage
-     * @param snapshotFrames fewer frames than that since the last one make no snapshot; 0 for any
-     * @param owner as for {@link GroupChannel}
-     * @param gate restricts its vote after a restart
+     * @param voters the initial voters of a new log, or empty to join an existing group
+     * @param snapshotUri the location of the snapshot storage
+     * @param snapshotFrames the minimum number of frames between snapshots, or 0 for no minimum
+     * @param owner the log's owner, or null for a member that catches up from snapshots
+     * @param gate restricts the member's vote after a restart
      */
     record Setup(
             String name,
@@ -96,7 +99,8 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
         this.gate = setup.gate();
         this.channel = new GroupChannel(transport, setup.name(), workers, setup.owner(), gate);
         PeerId self = PeerIds.of(setup.self());
-        // Stays there for good: a start looks for it, and may be of another of the node's groups.
+        // SOFAJRaft requires a registered address at startup. It is never removed, because the
+        // node's other groups share it.
         NodeManager.getInstance().addAddress(self.getEndpoint());
         this.node = new NodeImpl(setup.name(), self);
         this.changes = new MemberChanges(node);
@@ -117,22 +121,22 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
                     "Raft group " + setup.name() + " cannot start on this node: see the log");
         }
         gate.start(() -> otherVoters(setup.self()));
-        channel.watch(this);
+        channel.setConnectionListener(this);
     }
 
     private Set<NodeId> otherVoters(RaftMember self) {
-        return changes.known().voters().stream()
+        return changes.current().voters().stream()
                 .map(RaftMember::node)
                 .filter(voter -> !voter.equals(self.node()))
                 .collect(Collectors.toSet());
     }
 
-    /** As {@link io.waystation.raft.RaftLog#missingAtElection}. */
+    /** Implements {@link io.waystation.raft.RaftLog#missingAtElection}. */
     Set<NodeId> missingAtElection() {
         return gate.missing(channel::isConnected);
     }
 
-    /** As {@link io.waystation.raft.RaftGroup#reportEmpty}. */
+    /** Implements {@link io.waystation.raft.RaftGroup#reportEmpty}. */
     void reportEmpty(NodeId peer) {
         gate.reportEmpty(peer);
     }
@@ -144,7 +148,7 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
                         WORKERS,
                         IDLE_S,
                         TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(WORK_MAX),
+                        new LinkedBlockingQueue<>(WORKER_QUEUE_LENGTH),
                         task -> {
                             Thread thread = new Thread(task, name);
                             thread.setDaemon(true);
@@ -178,53 +182,59 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
         raft.setMaxElectionDelayMs(setup.times().electionDelayMs());
         raft.setDisruptorBufferSize(QUEUE_LENGTH);
         raft.setMaxBodySize(REQUEST_BYTES);
-        raft.setMaxReplicatorInflightMsgs(REQUESTS_UNDER_WAY);
+        raft.setMaxReplicatorInflightMsgs(REQUESTS_IN_FLIGHT_MAX);
         raft.setSyncMeta(true);
         return member;
     }
 
     @Override
-    public void lost(NodeId peer) {
-        lookAtLeader(peer);
+    public void onDisconnected(NodeId peer) {
+        updateElectionTimeout(peer);
     }
 
     @Override
-    public void found(NodeId peer) {
-        changes.known()
+    public void onConnected(NodeId peer) {
+        changes.current()
                 .all()
                 .filter(member -> member.node().equals(peer))
-                .forEach(member -> channel.feed(PeerIds.of(member)));
-        lookAtLeader(peer);
+                .forEach(member -> channel.startReplication(PeerIds.of(member)));
+        updateElectionTimeout(peer);
     }
 
-    /** Goes by the connection as it is now: news of it may come in another order. */
-    private void lookAtLeader(NodeId peer) {
-        synchronized (pace) {
+    /**
+     * Adjusts the election timeout if the peer is the leader. Uses the current connection state,
+     * because connection events can arrive out of order.
+     */
+    private void updateElectionTimeout(NodeId peer) {
+        synchronized (timeoutLock) {
             if (!peer.equals(leader())) {
                 return;
             }
             if (channel.isConnected(peer)) {
-                expectSignsOfLifeWithin(times.electionTimeoutMs(), 0);
+                setElectionTimeout(times.electionTimeoutMs(), 0);
             } else {
-                expectSignsOfLifeWithin(suspicionMs(), isNew() ? times.electionDelayMs() : 0);
+                setElectionTimeout(suspectTimeoutMs(), isWarmingUp() ? times.electionDelayMs() : 0);
             }
         }
     }
 
-    private int suspicionMs() {
-        return Math.min(SUSPICION_MS, times.electionTimeoutMs());
+    private int suspectTimeoutMs() {
+        return Math.min(SUSPECT_TIMEOUT_MS, times.electionTimeoutMs());
     }
 
-    private boolean isNew() {
-        return System.nanoTime() - startedNs < TimeUnit.SECONDS.toNanos(times.headStartS());
+    private boolean isWarmingUp() {
+        return System.nanoTime() - startedNs < TimeUnit.SECONDS.toNanos(times.warmUpS());
     }
 
-    /** The group goes on where another has ended: there is no leader to be waited for. */
-    void expectNobody() {
-        expectSignsOfLifeWithin(suspicionMs(), 0);
+    /**
+     * Shortens the first election timeout. A group that succeeds another strategy has no leader to
+     * wait for.
+     */
+    void electEarly() {
+        setElectionTimeout(suspectTimeoutMs(), 0);
     }
 
-    /** As {@link io.waystation.raft.RaftLog#leader}. */
+    /** Implements {@link io.waystation.raft.RaftLog#leader}. */
     @Nullable NodeId leader() {
         PeerId leader = node.getLeaderId();
         return leader == null ? null : PeerIds.node(leader);
@@ -235,57 +245,61 @@ final class SofaMember implements GroupChannel.Watch, AutoCloseable {
     }
 
     /**
-     * @param timeoutMs after it this member votes for another
-     * @param headStartMs and so much later, at the earliest, it stands itself
+     * Changes the election timeout.
+     *
+     * @param timeoutMs the time without a heartbeat after which this member votes for another
+     * @param candidacyDelayMs the minimum additional delay before this member becomes a candidate
+     *     itself
      */
-    private void expectSignsOfLifeWithin(int timeoutMs, int headStartMs) {
+    private void setElectionTimeout(int timeoutMs, int candidacyDelayMs) {
         if (options.getElectionTimeoutMs() != timeoutMs) {
-            int standMs = timeoutMs + headStartMs;
-            node.resetElectionTimeoutMs(standMs);
-            options.replaceElectionTimeoutMs(standMs, timeoutMs);
-            channel.setPace(times.electionTimeoutMs() / HEARTBEATS, times.electionTimeoutMs());
+            int candidacyTimeoutMs = timeoutMs + candidacyDelayMs;
+            node.resetElectionTimeoutMs(candidacyTimeoutMs);
+            options.replaceElectionTimeoutMs(candidacyTimeoutMs, timeoutMs);
+            channel.setReplicatorTimeouts(
+                    times.electionTimeoutMs() / HEARTBEATS_PER_TIMEOUT, times.electionTimeoutMs());
         }
     }
 
     /**
-     * Hands a copy of the data to SOFAJRaft, which tells what becomes of it.
+     * Submits a copy of the data to SOFAJRaft, which reports the outcome to the proposal.
      *
-     * @param expectedTerm of the leader, or -1 for any
+     * @param expectedTerm the term in which this member must be the leader, or -1 for any term
      */
     void apply(ByteBuffer data, Proposal proposal, long expectedTerm) {
         ByteBuffer copy = ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip();
         try {
             node.apply(new Task(copy, proposal, expectedTerm));
         } catch (IllegalStateException closing) {
-            // SOFAJRaft tells the proposal.
+            // SOFAJRaft has already failed the proposal.
             return;
         }
     }
 
-    /** As a leader's {@link GroupChannel#heldBy}. */
-    long heldBy(RaftMember follower) {
-        return channel.heldBy(PeerIds.of(follower));
+    /** Returns a follower's match index; see {@link GroupChannel#matchIndex}. */
+    long matchIndex(RaftMember follower) {
+        return channel.matchIndex(PeerIds.of(follower));
     }
 
-    /** As {@link io.waystation.raft.RaftLog#stand}. */
-    void stand(boolean isStanding) {
-        int priority = isStanding ? ElectionPriority.Disabled : ElectionPriority.NotElected;
+    /** Implements {@link io.waystation.raft.RaftLog#setElectable}. */
+    void setElectable(boolean isElectable) {
+        int priority = isElectable ? ElectionPriority.Disabled : ElectionPriority.NotElected;
         PeerId self = node.getNodeId().getPeerId();
         if (self.getPriority() != priority) {
             self.setPriority(priority);
         }
     }
 
-    /** As {@link io.waystation.raft.RaftLog#handOver}. */
+    /** Implements {@link io.waystation.raft.RaftLog#handOver}. */
     boolean handOver(@Nullable NodeId to) {
-        Optional<PeerId> heir =
+        Optional<PeerId> target =
                 to == null
                         ? Optional.of(PeerId.ANY_PEER)
-                        : changes.known().voters().stream()
+                        : changes.current().voters().stream()
                                 .filter(voter -> voter.node().equals(to))
                                 .map(PeerIds::of)
                                 .findFirst();
-        return heir.isPresent() && node.transferLeadershipTo(heir.get()).isOk();
+        return target.isPresent() && node.transferLeadershipTo(target.get()).isOk();
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.waystation.raft.RaftMembers;
 import io.waystation.raft.RaftStateMachine;
 import io.waystation.raft.rpc.PeerIds;
 import io.waystation.raft.rpc.VoteGate;
-import io.waystation.raft.storage.CommandForm;
+import io.waystation.raft.storage.CommandCodec;
 import io.waystation.raft.storage.LogMetaVotes;
 import io.waystation.raft.storage.MemberNumber;
 import io.waystation.raft.storage.MessageLogStorage;
@@ -32,16 +32,21 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** A member with a log of its own: wires its store, its snapshots and its machine. */
+/**
+ * A Raft member that owns its log. It connects the store, the snapshot storage and the state
+ * machine to SOFAJRaft.
+ */
 final class SofaRaftGroup implements RaftGroup {
     private final RaftGroupOptions options;
     private final GroupStore store;
-    private final Machine machine;
+    private final StateMachineBridge machine;
     private final SofaMember member;
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
 
     /**
-     * @param store of this member alone; closed with it
+     * Starts a member.
+     *
+     * @param store the member's exclusive store, which is closed with the member
      */
     SofaRaftGroup(
             RaftGroupOptions options,
@@ -52,13 +57,14 @@ final class SofaRaftGroup implements RaftGroup {
         this.options = options;
         this.store = store;
         StoreFrames frames = new StoreFrames(store);
-        this.machine = new Machine(options.name(), options.self().node(), userMachine, frames);
-        String snapshots = options.folder().resolve("snapshots").toString();
-        RaftOptions forced = new RaftOptions();
-        forced.setSyncMeta(true);
+        this.machine =
+                new StateMachineBridge(options.name(), options.self().node(), userMachine, frames);
+        String snapshots = options.directory().resolve("snapshots").toString();
+        RaftOptions withFsync = new RaftOptions();
+        withFsync.setSyncMeta(true);
         MessageLog log = store.log();
         LogMetaVotes votes = new LogMetaVotes(log.meta());
-        MemberNumber.keep(log.meta(), Term.NONE, options.self().number());
+        MemberNumber.save(log.meta(), Term.NONE, options.self().number());
         this.member =
                 new SofaMember(
                         new SofaMember.Setup(
@@ -72,13 +78,13 @@ final class SofaRaftGroup implements RaftGroup {
                                 null,
                                 new VoteGate(
                                         options.name(),
-                                        votes.isKnown(),
+                                        votes.hasStoredTerm(),
                                         recoveryWaitMs,
                                         System::nanoTime)),
                         new GroupServices(
-                                new MessageLogStorage(log, new CommandForm(), frames),
+                                new MessageLogStorage(log, new CommandCodec(), frames),
                                 votes,
-                                new LocalSnapshotStorage(snapshots, null, forced)),
+                                new LocalSnapshotStorage(snapshots, null, withFsync)),
                         machine,
                         transport);
     }
@@ -86,22 +92,25 @@ final class SofaRaftGroup implements RaftGroup {
     @Override
     public void propose(ByteBuffer command, ProposalListener done) {
         if (command.remaining() > COMMAND_BYTES_MAX) {
-            String why = "A command has " + command.remaining() + " bytes";
-            Proposal.refuse(done, Category.ERROR, why);
+            String reason = "A command has " + command.remaining() + " bytes";
+            Proposal.refuse(done, Category.ERROR, reason);
         } else if (!machine.isLeading()) {
             Proposal.refuse(done, Category.RETRY, "This node is not the leader");
-        } else if (underWay.incrementAndGet() > SofaMember.PROPOSALS_MAX) {
-            underWay.decrementAndGet();
-            String why = SofaMember.PROPOSALS_MAX + " commands are in flight";
-            Proposal.refuse(done, Category.RETRY, why);
+        } else if (inFlight.incrementAndGet() > SofaMember.PROPOSALS_MAX) {
+            inFlight.decrementAndGet();
+            String reason = SofaMember.PROPOSALS_MAX + " commands are in flight";
+            Proposal.refuse(done, Category.RETRY, reason);
         } else {
             member.apply(
-                    command, new Proposal((index, failure) -> ended(done, index, failure)), -1);
+                    command,
+                    new Proposal((index, failure) -> onProposalComplete(done, index, failure)),
+                    -1);
         }
     }
 
-    private void ended(ProposalListener done, long index, @Nullable WaystationException failure) {
-        underWay.decrementAndGet();
+    private void onProposalComplete(
+            ProposalListener done, long index, @Nullable WaystationException failure) {
+        inFlight.decrementAndGet();
         done.done(index, failure);
     }
 
@@ -120,9 +129,9 @@ final class SofaRaftGroup implements RaftGroup {
         RaftMember self = options.self();
         return isLeader()
                 ? member.changes()
-                        .known()
+                        .current()
                         .all()
-                        .filter(each -> each.equals(self) || member.heldBy(each) >= index)
+                        .filter(each -> each.equals(self) || member.matchIndex(each) >= index)
                         .map(RaftMember::node)
                         .collect(Collectors.toSet())
                 : Set.of();

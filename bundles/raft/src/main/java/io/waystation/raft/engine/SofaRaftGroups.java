@@ -32,8 +32,8 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
- * The node's Raft groups. Nothing of SOFAJRaft is loaded before the first is opened; its threads
- * and classes stay as long as the bundle does, which is why this is never refreshed.
+ * Opens this node's Raft members. SOFAJRaft is loaded only when the first member is opened. Its
+ * threads and classes then live as long as the bundle, so the bundle must never be refreshed.
  */
 @Component(
         configurationPid = "io.waystation.controller",
@@ -43,7 +43,10 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
     private final GroupStoreProvider stores;
     private final long recoveryWaitMs;
 
-    /** The node's settings; DS turns {@code _} into {@code .}. */
+    /**
+     * The node's settings. Declarative Services maps {@code _} in a method name to {@code .} in the
+     * key.
+     */
     public @interface Settings {
         int controller_recoveryWaitMs();
     }
@@ -62,6 +65,8 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
     }
 
     /**
+     * Creates the service.
+     *
      * @param recoveryWaitMs how long a restarted member waits for missing voters before it votes
      */
     public SofaRaftGroups(NodeTransport transport, GroupStoreProvider stores, long recoveryWaitMs) {
@@ -72,9 +77,9 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
 
     @Override
     public RaftGroup open(RaftGroupOptions options, RaftStateMachine machine) {
-        return withOurClasses(
+        return withBundleClassLoader(
                 () -> {
-                    GroupStore store = store(options.name(), options.folder());
+                    GroupStore store = store(options.name(), options.directory());
                     try {
                         return new SofaRaftGroup(
                                 options, machine, transport, store, recoveryWaitMs);
@@ -86,13 +91,13 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
     }
 
     @Override
-    public OptionalInt number(String name, Path folder) {
-        if (!Files.exists(folder)) {
+    public OptionalInt number(String name, Path directory) {
+        if (!Files.exists(directory)) {
             return OptionalInt.empty();
         }
-        return withOurClasses(
+        return withBundleClassLoader(
                 () -> {
-                    try (GroupStore store = store(name, folder)) {
+                    try (GroupStore store = store(name, directory)) {
                         return MemberNumber.of(store.log().meta(), Term.NONE);
                     }
                 });
@@ -101,24 +106,25 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
     @Override
     public void seed(RaftGroupOptions options, RaftStateMachine machine, long index) {
         boolean unused =
-                withOurClasses(
+                withBundleClassLoader(
                         () -> {
-                            try (GroupStore store = store(options.name(), options.folder())) {
+                            try (GroupStore store = store(options.name(), options.directory())) {
                                 SeededLog.write(options, machine, index, store);
                                 return true;
                             }
                         });
     }
 
-    private GroupStore store(String name, Path folder) {
-        makeFolder(folder);
-        // A voter that forgets an acknowledged entry can undo a committed decision.
-        return stores.openWithFsync(new GroupName(name), folder.resolve("log"));
+    private GroupStore store(String name, Path directory) {
+        createDirectory(directory);
+        // Always fsync, because a voter that loses an acknowledged entry can undo a committed
+        // decision.
+        return stores.openWithFsync(new GroupName(name), directory.resolve("log"));
     }
 
     @Override
-    public OptionalInt number(MessageLog log, Term since) {
-        return MemberNumber.of(log.meta(), since);
+    public OptionalInt memberNumber(MessageLog log, Term baseTerm) {
+        return MemberNumber.of(log.meta(), baseTerm);
     }
 
     @Override
@@ -128,27 +134,31 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
 
     @Override
     public RaftLog open(RaftLogOptions options, RaftLogListener listener) {
-        return withOurClasses(() -> new SofaRaftLog(options, listener, transport, recoveryWaitMs));
+        return withBundleClassLoader(
+                () -> new SofaRaftLog(options, listener, transport, recoveryWaitMs));
     }
 
-    /** The threads that are started from here inherit the class loader. */
-    private static <T> T withOurClasses(Supplier<T> opening) {
+    /**
+     * Runs an action with this bundle's class loader as the context class loader, which the threads
+     * that it starts inherit.
+     */
+    private static <T> T withBundleClassLoader(Supplier<T> action) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(SofaRaftGroups.class.getClassLoader());
         try {
-            return opening.get();
+            return action.get();
         } finally {
             thread.setContextClassLoader(before);
         }
     }
 
-    private static void makeFolder(Path folder) {
+    private static void createDirectory(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.ERROR, "Cannot create the directory " + folder, failed);
+                    Category.ERROR, "Cannot create the directory " + directory, failed);
         }
     }
 }

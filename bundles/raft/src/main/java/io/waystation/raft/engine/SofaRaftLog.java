@@ -25,7 +25,7 @@ import io.waystation.raft.storage.LogMetaVotes;
 import io.waystation.raft.storage.MemberNumber;
 import io.waystation.raft.storage.MessageLogStorage;
 import io.waystation.raft.storage.OwnedFrames;
-import io.waystation.raft.storage.StampedForm;
+import io.waystation.raft.storage.PositionedRecordCodec;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -47,16 +47,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A member whose log belongs to somebody else. A leader commits what a majority has, itself perhaps
- * not among it: what is told is committed and in this log.
+ * A Raft member whose log the caller owns. A leader can commit an entry on a majority that does not
+ * include itself, so an index is reported only when it is both committed and durable in the local
+ * log.
  */
 final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
-    /** With fewer than that since the start the next one need not be spared them. */
-    private static final int MARK_FRAMES = 100_000;
+    /**
+     * The minimum number of frames between saves of the commit index. Replaying fewer frames at
+     * startup is cheap.
+     */
+    private static final int COMMIT_MARK_INTERVAL_FRAMES = 100_000;
 
     private static final long NOT_LEADING = 0;
 
-    /** Tells its channel from those of other groups; SOFAJRaft wants a letter first. */
+    /**
+     * Distinguishes the channel from those of other kinds of group. SOFAJRaft requires a name to
+     * start with a letter.
+     */
     private static final String PREFIX = "log";
 
     private final RaftLogOptions options;
@@ -66,18 +73,18 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     private final SofaMember member;
 
     private long committedIndex;
-    private long toldIndex;
+    private long reportedIndex;
 
-    /** The term in which this member leads, as far as SOFAJRaft has said. */
+    /** The term in which SOFAJRaft reports this member as the leader, or {@link #NOT_LEADING}. */
     private long leadingTerm = NOT_LEADING;
 
-    /** Whether the listener knows. */
-    private boolean isLeadingTold;
+    /** Whether the listener has been notified that this member is the leader. */
+    private boolean isLeadershipReported;
 
-    /** The last one that the listener was told to lead in. */
-    private long toldTerm = NOT_LEADING;
+    /** The term of the last {@link RaftLogListener#leaderStarted} call. */
+    private long reportedTerm = NOT_LEADING;
 
-    private int underWay;
+    private int inFlight;
 
     SofaRaftLog(
             RaftLogOptions options,
@@ -87,88 +94,98 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         this.options = options;
         this.listener = listener;
         MessageLog log = options.log();
-        boolean begins = options.self().number() == 0;
-        Configuration voters = begins ? PeerIds.of(options.voters()) : new Configuration();
-        this.frames = new OwnedFrames(log, options.since(), this::advance, listener::cutting);
+        boolean isFounder = options.self().number() == 0;
+        Configuration voters = isFounder ? PeerIds.of(options.voters()) : new Configuration();
+        this.frames =
+                new OwnedFrames(
+                        log, options.baseTerm(), this::notifyListener, listener::beforeTruncate);
         this.mark =
                 new CommittedMark(log, voters.getPeers().stream().map(PeerId::toString).toList());
         LogMetaVotes votes = new LogMetaVotes(log.meta());
-        boolean isNew = MemberNumber.of(log.meta(), options.since()).isEmpty();
+        boolean isNew = MemberNumber.of(log.meta(), options.baseTerm()).isEmpty();
         if (isNew) {
-            begin(votes);
+            initializeLog(votes);
         }
         this.member =
                 new SofaMember(
                         new SofaMember.Setup(
-                                PREFIX + options.since().generation() + "-" + options.name(),
+                                PREFIX + options.baseTerm().generation() + "-" + options.name(),
                                 options.self(),
                                 voters,
                                 options.times(),
                                 "mark",
-                                MARK_FRAMES,
-                                new InheritedLogGuard(log, frames, this::toldIndex, listener),
+                                COMMIT_MARK_INTERVAL_FRAMES,
+                                new InheritedLogGuard(log, frames, this::reportedIndex, listener),
                                 new VoteGate(
                                         options.name(),
-                                        !isNew && votes.isKnown(),
+                                        !isNew && votes.hasStoredTerm(),
                                         recoveryWaitMs,
                                         System::nanoTime)),
                         new GroupServices(
-                                new MessageLogStorage(log, new StampedForm(), frames), votes, mark),
+                                new MessageLogStorage(log, new PositionedRecordCodec(), frames),
+                                votes,
+                                mark),
                         this,
                         transport);
         committed(mark.index());
-        if (isNew && begins && !options.since().equals(Term.NONE)) {
-            member.expectNobody();
+        if (isNew && isFounder && !options.baseTerm().equals(Term.NONE)) {
+            member.electEarly();
         }
     }
 
-    /** Makes the log one of this member; done anew after a crash on the way. */
-    private void begin(LogMetaVotes votes) {
+    /**
+     * Initializes the log for this member. The member number is stored last, so that a crash
+     * repeats the initialization.
+     */
+    private void initializeLog(LogMetaVotes votes) {
         MessageLog log = options.log();
-        Term since = options.since();
+        Term baseTerm = options.baseTerm();
         long last = log.bounds().lastIndex();
-        boolean isFirst = since.equals(Term.NONE);
+        boolean isFirstEpoch = baseTerm.equals(Term.NONE);
         Optional<Term> adopted =
-                AdoptedLog.lastTerm(log.meta()).filter(term -> term.compareTo(since) >= 0);
-        if (isFirst && options.self().number() == 0 && adopted.isEmpty()) {
+                AdoptedLog.lastTerm(log.meta()).filter(term -> term.compareTo(baseTerm) >= 0);
+        if (isFirstEpoch && options.self().number() == 0 && adopted.isEmpty()) {
             Check.input(last == 0, "The log was not written by a member of a Raft group");
-            // Others count on this member from now on, and it may stop before it has voted.
-            MemberNumber.keep(log.meta(), since, 0);
+            // Store the number now: the other members count on this one, and it may stop before its
+            // first vote.
+            MemberNumber.save(log.meta(), baseTerm, 0);
             return;
         }
         if (last > 0) {
-            // What is there without a group before this one is a copy of another member's.
-            mark.begin(isFirst ? last : options.committedIndex());
+            // Without an earlier strategy, existing frames are a committed copy of another member's
+            // log.
+            mark.initialize(isFirstEpoch ? last : options.committedIndex());
         }
-        votes.setTerm(adopted.orElse(since).value());
-        MemberNumber.keep(log.meta(), since, options.self().number());
+        votes.setTerm(adopted.orElse(baseTerm).value());
+        MemberNumber.save(log.meta(), baseTerm, options.self().number());
     }
 
     @Override
     public void propose(long term, BatchRecord record) {
         synchronized (this) {
-            if (term != leadingTerm || !isLeadingTold || !listener.isUpToDate()) {
+            if (term != leadingTerm || !isLeadershipReported || !listener.isUpToDate()) {
                 throw new WaystationException(
                         Category.RETRY, "This node is not the leader in term " + term);
             }
-            if (underWay == SofaMember.PROPOSALS_MAX) {
-                throw new WaystationException(Category.RETRY, underWay + " records are in flight");
+            if (inFlight == SofaMember.PROPOSALS_MAX) {
+                throw new WaystationException(Category.RETRY, inFlight + " records are in flight");
             }
-            underWay++;
+            inFlight++;
         }
-        member.apply(record.bytes(), new Proposal(this::ended), term);
+        member.apply(record.bytes(), new Proposal(this::onProposalComplete), term);
     }
 
     /**
-     * Behind a record that failed none of the same term can commit: its position would not fit.
-     * Whether itself it commits is not known either, so this term is over for this member.
+     * Handles the outcome of a proposal. After a failure, no later record of the same term can
+     * commit, because its position would not continue the log. The outcome of the failed record is
+     * also unknown, so this member gives up its leadership.
      */
-    private void ended(long index, @Nullable WaystationException failure) {
+    private void onProposalComplete(long index, @Nullable WaystationException failure) {
         boolean isTermOver;
         synchronized (this) {
-            underWay--;
+            inFlight--;
             committedIndex = Math.max(committedIndex, index);
-            isTermOver = failure != null && isLeadingTold;
+            isTermOver = failure != null && isLeadershipReported;
             if (isTermOver) {
                 stopLeading();
             }
@@ -176,7 +193,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         if (isTermOver) {
             boolean unused = member.handOver(null);
         } else if (failure != null) {
-            advance();
+            notifyListener();
         }
     }
 
@@ -187,7 +204,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     private void stopLeading() {
         leadingTerm = NOT_LEADING;
-        isLeadingTold = false;
+        isLeadershipReported = false;
         listener.leaderStopped();
     }
 
@@ -195,40 +212,43 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         synchronized (this) {
             committedIndex = Math.max(committedIndex, index);
         }
-        advance();
+        notifyListener();
     }
 
-    /** Tells what has become known. The order of what is told is kept by the lock. */
-    private synchronized void advance() {
+    /**
+     * Reports a new commit index and a pending leader start to the listener. The lock keeps the
+     * notifications in order.
+     */
+    private synchronized void notifyListener() {
         LogBounds durable = frames.durable();
         boolean isStarting =
-                leadingTerm != NOT_LEADING && !isLeadingTold && isAllCommitted(durable);
+                leadingTerm != NOT_LEADING && !isLeadershipReported && isAllCommitted(durable);
         long index = isStarting ? durable.lastIndex() : committedIndex;
-        long told = Math.min(index, durable.lastIndex());
-        if (told > toldIndex) {
-            toldIndex = told;
-            listener.committed(told);
+        long reportable = Math.min(index, durable.lastIndex());
+        if (reportable > reportedIndex) {
+            reportedIndex = reportable;
+            listener.committed(reportable);
         }
         if (isStarting) {
-            isLeadingTold = true;
-            toldTerm = leadingTerm;
+            isLeadershipReported = true;
+            reportedTerm = leadingTerm;
             listener.leaderStarted(leadingTerm);
         }
     }
 
     /**
-     * Whether this log is whole and nothing else is under way. A leader that starts has committed
-     * the first frame of its term, and all before it. One that goes on in its term, since nobody
-     * took over, may have proposed more before.
+     * Returns whether the local log is complete and committed, with no proposal in flight. A new
+     * leader has committed the first frame of its term and everything before it. A leader that
+     * resumes its term after a failed transfer may still have earlier proposals pending.
      */
     private boolean isAllCommitted(LogBounds durable) {
-        return toldTerm == leadingTerm
-                ? underWay == 0 && durable.lastIndex() >= committedIndex
+        return reportedTerm == leadingTerm
+                ? inFlight == 0 && durable.lastIndex() >= committedIndex
                 : durable.lastTerm().value() == leadingTerm;
     }
 
-    private synchronized long toldIndex() {
-        return toldIndex;
+    private synchronized long reportedIndex() {
+        return reportedIndex;
     }
 
     @Override
@@ -237,7 +257,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     private synchronized boolean isLeading() {
-        return isLeadingTold;
+        return isLeadershipReported;
     }
 
     @Override
@@ -246,8 +266,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     @Override
-    public Set<NodeId> holding(long index) {
-        return held(member.changes().known().voters().stream())
+    public Set<NodeId> replicatedTo(long index) {
+        return matchIndexes(member.changes().current().voters().stream())
                 .filter(voter -> voter.getValue() >= index)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -255,14 +275,17 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
 
     @Override
     public Map<NodeId, Long> followers() {
-        return held(member.changes().known().all())
+        return matchIndexes(member.changes().current().all())
                 .filter(holder -> !holder.getKey().equals(options.self().node()))
                 .filter(follower -> follower.getValue() > 0)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Each with how far it has the log, as this leader knows: all that this has, or 0. */
-    private Stream<Map.Entry<NodeId, Long>> held(Stream<RaftMember> members) {
+    /**
+     * Maps each member to its match index, which is 0 if unknown and {@code Long.MAX_VALUE} for
+     * this member. The stream is empty unless this member is the leader.
+     */
+    private Stream<Map.Entry<NodeId, Long>> matchIndexes(Stream<RaftMember> members) {
         return isLeading()
                 ? members.map(
                         each ->
@@ -270,7 +293,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
                                         each.node(),
                                         each.equals(options.self())
                                                 ? Long.MAX_VALUE
-                                                : member.heldBy(each)))
+                                                : member.matchIndex(each)))
                 : Stream.empty();
     }
 
@@ -280,11 +303,11 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     @Override
-    public void change(RaftMembers members) {
+    public void changeMembers(RaftMembers members) {
         member.changes().change(members);
     }
 
-    // --- from SOFAJRaft
+    // The methods below are SOFAJRaft's callbacks.
 
     @Override
     public void onApply(Iterator entries) {
@@ -305,7 +328,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         synchronized (this) {
             leadingTerm = term;
         }
-        advance();
+        notifyListener();
     }
 
     @Override
@@ -324,12 +347,15 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
         }
     }
 
-    /** What is not in this log yet must not be marked: after a power cut it may be missing. */
+    /**
+     * Saves the commit index instead of a snapshot, but only if that frame is durable locally.
+     * Otherwise it could be missing after a power failure.
+     */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         SnapshotMeta now = writer.getCurrentMeta();
         if (now.getLastIncludedIndex() <= frames.durable().lastIndex()) {
-            mark.keep(now);
+            mark.save(now);
         }
         done.run(new Status(RaftError.EAGAIN, "It is only marked"));
     }
@@ -352,8 +378,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     @Override
-    public void stand(boolean isStanding) {
-        member.stand(isStanding);
+    public void setElectable(boolean isElectable) {
+        member.setElectable(isElectable);
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Runs groups with SOFAJRaft. */
+/** Implements Raft groups and Raft logs with SOFAJRaft. */
 @NullMarked
 package io.waystation.raft.engine;
 

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** SOFAJRaft's way to call other members: the channel that comes with the node's options. */
+/**
+ * SOFAJRaft's RPC client, which sends requests over the {@link GroupChannel} from the {@link
+ * MemberOptions}.
+ */
 final class ChannelRpcClient implements RpcClient {
     private @Nullable ReplicatorGroup replicators;
     private volatile @Nullable GroupChannel channel;
@@ -28,9 +31,9 @@ final class ChannelRpcClient implements RpcClient {
     public boolean init(RpcOptions options) {
         GroupChannel opened = ((MemberOptions) options).channel();
         channel = opened;
-        ReplicatorGroup told = replicators;
-        if (told != null) {
-            opened.serve(told);
+        ReplicatorGroup registered = replicators;
+        if (registered != null) {
+            opened.setReplicators(registered);
         }
         return true;
     }
@@ -46,7 +49,7 @@ final class ChannelRpcClient implements RpcClient {
         return open != null && open.isConnected(PeerIds.node(endpoint));
     }
 
-    /** Connections are made without being asked for. */
+    /** Ignores {@code createIfAbsent}, because the transport connects automatically. */
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
         return checkConnection(endpoint);
@@ -54,7 +57,7 @@ final class ChannelRpcClient implements RpcClient {
 
     @Override
     public void closeConnection(Endpoint endpoint) {
-        // Others use it, too.
+        // The connection is shared with other groups, so it stays open.
     }
 
     @Override

@@ -8,11 +8,11 @@ import com.alipay.sofa.jraft.util.SPI;
 
 import org.jspecify.annotations.Nullable;
 
-/** Found by SOFAJRaft as a service, before the one that it brings. */
+/** Replaces SOFAJRaft's default RPC factory through its service loader. */
 @SPI(priority = 1)
 public final class ChannelRpcFactory implements RaftRpcFactory {
 
-    /** {@link MessageKind} knows all messages. */
+    /** Does nothing, because {@link MessageKind} lists all message types. */
     @Override
     public void registerProtobufSerializer(String className, Object... arguments) {
         // Nothing to register.

@@ -10,17 +10,17 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * A message on its way. Big-endian:
+ * The wire format of a Raft request or response. All fields are big-endian.
  *
  * <pre>
- *  0 int8   format version (1)
- *  1 int8   0 request, 1 response
- *  2 int16  tag of the message: {@link MessageKind}
- *  4 int64  number of the request, the sender's own; repeated in the response
+ * 0  int8   format version (1)
+ * 1  int8   0 request, 1 response
+ * 2  int16  message tag, see {@link MessageKind}
+ * 4  int64  request id, chosen by the sender and echoed in the response
  * 12        the message, as protobuf
  * </pre>
  */
-record Envelope(boolean isResponse, long number, Message message) {
+record Envelope(boolean isResponse, long requestId, Message message) {
     private static final byte VERSION = 1;
     private static final int HEADER_LENGTH = 12;
 
@@ -31,7 +31,7 @@ record Envelope(boolean isResponse, long number, Message message) {
                         .put(VERSION)
                         .put((byte) (isResponse ? 1 : 0))
                         .putShort((short) MessageKind.of(message).tag())
-                        .putLong(number);
+                        .putLong(requestId);
         try {
             message.writeTo(
                     CodedOutputStream.newInstance(
@@ -43,9 +43,11 @@ record Envelope(boolean isResponse, long number, Message message) {
     }
 
     /**
-     * @param in read to its end; nothing of it is kept
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no message of a
-     *     version that is known
+     * Decodes an envelope.
+     *
+     * @param in read to its limit; the result does not reference it
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the message is malformed or
+     *     of an unknown version
      */
     static Envelope decode(ByteBuffer in) {
         Check.input(in.remaining() >= HEADER_LENGTH, "a message of %s bytes", in.remaining());
@@ -53,7 +55,7 @@ record Envelope(boolean isResponse, long number, Message message) {
         Check.input(version == VERSION, "a message of version %s", version);
         boolean isResponse = in.get() != 0;
         int tag = in.getShort();
-        long number = in.getLong();
-        return new Envelope(isResponse, number, MessageKind.parse(tag, in));
+        long requestId = in.getLong();
+        return new Envelope(isResponse, requestId, MessageKind.parse(tag, in));
     }
 }

@@ -35,78 +35,84 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One group's calls between its members, in both directions, over one channel between nodes. A call
- * ends once: with its response, with the connection, or with its time. Thread-safe; never blocks.
+ * Carries one group's RPCs in both directions over a single transport channel. Each call completes
+ * exactly once: with a response, a disconnect or a timeout. Thread-safe; never blocks.
  */
 public final class GroupChannel implements ChannelListener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GroupChannel.class);
 
-    /** Calls that may wait for a response, of all members together. */
+    /** The maximum number of in-flight calls to all members together. */
     private static final int CALLS_MAX = 4096;
 
-    /** So late can it be noticed that a call has had its time. */
+    /** The interval between timeout checks, which is how late a timeout can be detected. */
     private static final long SWEEP_MS = 50;
 
     private final Executor workers;
     private final VoteGate gate;
-    private final Requests requests;
+    private final RequestDispatcher requests;
     private final ScheduledExecutorService sweeper;
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
-    private final AtomicLong lastNumber = new AtomicLong();
+    private final AtomicLong lastRequestId = new AtomicLong();
     private final TrimmedRequests trimmed = new TrimmedRequests();
 
     /**
-     * Nodes that have accepted entries or a heartbeat since they connected. A node that returns as
-     * another member refuses both, and SOFAJRaft keeps its old index until something is written.
+     * The nodes that have accepted entries or a heartbeat since they connected. A node that returns
+     * as a different member rejects both, but SOFAJRaft keeps its old match index until the next
+     * write.
      */
     private final Set<NodeId> following = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable ReplicatorGroup replicators;
-    private volatile Watch watch = Watch.NOBODY;
+    private volatile ConnectionListener connectionListener = ConnectionListener.NONE;
     private volatile boolean isClosed;
 
-    /** Null for what comes before it is open. */
+    /**
+     * The transport channel. It is null for callbacks that arrive before the constructor has
+     * returned.
+     */
     private volatile @Nullable NodeChannel channel;
 
-    /** Hears of connections to other members, on a worker. */
-    public interface Watch {
-        /** Before somebody watches. */
-        Watch NOBODY =
-                new Watch() {
+    /** Receives connection events for other members, on a worker thread. */
+    public interface ConnectionListener {
+        /** A listener that ignores all events, used until one is registered. */
+        ConnectionListener NONE =
+                new ConnectionListener() {
                     @Override
-                    public void found(NodeId peer) {
-                        // Nobody watches.
+                    public void onConnected(NodeId peer) {
+                        // The event is ignored.
                     }
 
                     @Override
-                    public void lost(NodeId peer) {
-                        // Nobody watches.
+                    public void onDisconnected(NodeId peer) {
+                        // The event is ignored.
                     }
                 };
 
-        void found(NodeId peer);
+        void onConnected(NodeId peer);
 
-        void lost(NodeId peer);
+        void onDisconnected(NodeId peer);
     }
 
     private record Call(
             NodeId to,
             @Nullable RequestVoteRequest preVote,
             InvokeCallback callback,
-            long beganNs,
+            long startedNs,
             long timeoutMs) {
-        boolean isLate() {
-            return System.nanoTime() - beganNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        boolean isExpired() {
+            return System.nanoTime() - startedNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         }
 
-        String lateness() {
+        String timeoutMessage() {
             return "Node " + to + " did not respond in " + timeoutMs + " ms";
         }
     }
 
     /**
-     * @param workers bounded; for what must not run on the transport's threads
-     * @param owner null for a member that catches up from snapshots
+     * Opens the channel.
+     *
+     * @param workers a bounded executor for work that must not run on the transport's threads
+     * @param owner the log's owner, or null for a member that catches up from snapshots
      */
     public GroupChannel(
             NodeTransport transport,
@@ -115,7 +121,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             @Nullable LogOwner owner,
             VoteGate gate) {
         this.workers = workers;
-        this.requests = new Requests(workers, owner, gate);
+        this.requests = new RequestDispatcher(workers, owner, gate);
         this.gate = gate;
         this.sweeper =
                 Executors.newSingleThreadScheduledExecutor(
@@ -124,10 +130,11 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
                             thread.setDaemon(true);
                             return thread;
                         });
-        // Not a timer for each call: it would wake its thread for each, in vain.
+        // One periodic sweep is cheaper than a timer per call, which would wake its thread for
+        // every call.
         Future<?> unused =
                 sweeper.scheduleWithFixedDelay(
-                        this::endLateCalls, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+                        this::expireCalls, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
         this.channel = transport.open(name, this);
     }
 
@@ -141,52 +148,59 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         return open != null && open.send(to, envelope.encode());
     }
 
-    /** Those by which a leader feeds the others; told of each connection. */
-    void serve(ReplicatorGroup served) {
-        replicators = served;
+    /**
+     * Registers the replicators with which this member, as leader, sends entries to its followers.
+     */
+    void setReplicators(ReplicatorGroup replicatorGroup) {
+        replicators = replicatorGroup;
     }
 
-    public void watch(Watch watching) {
-        watch = watching;
+    public void setConnectionListener(ConnectionListener listener) {
+        connectionListener = listener;
     }
 
-    /** Leaders of this member are as patient as that, whatever an election was. */
-    public void setPace(int heartbeatMs, int electionTimeoutMs) {
-        ReplicatorGroup feeding = replicators;
-        if (feeding != null) {
-            feeding.resetHeartbeatInterval(heartbeatMs);
-            feeding.resetElectionTimeoutInterval(electionTimeoutMs);
+    /**
+     * Sets the heartbeat interval and election timeout of the replicators, so that a timeout that
+     * was shortened for an election does not apply once this member leads.
+     */
+    public void setReplicatorTimeouts(int heartbeatMs, int electionTimeoutMs) {
+        ReplicatorGroup replicatorGroup = replicators;
+        if (replicatorGroup != null) {
+            replicatorGroup.resetHeartbeatInterval(heartbeatMs);
+            replicatorGroup.resetElectionTimeoutInterval(electionTimeoutMs);
         }
     }
 
     /**
-     * The index up to which a member has the log, as the leader knows; 0 while it cannot be
-     * reached, has not followed since it connected, or this member does not lead.
+     * Returns the highest index that is known to be replicated on a follower. Returns 0 if the
+     * follower is unreachable or has accepted no request since it connected, or if this member is
+     * not the leader.
      */
-    public long heldBy(PeerId follower) {
-        ReplicatorGroup feeding = replicators;
+    public long matchIndex(PeerId follower) {
+        ReplicatorGroup replicatorGroup = replicators;
         NodeId node = PeerIds.node(follower);
         ThreadId replicator =
-                feeding != null && isConnected(node) && following.contains(node)
-                        ? feeding.getReplicator(follower)
+                replicatorGroup != null && isConnected(node) && following.contains(node)
+                        ? replicatorGroup.getReplicator(follower)
                         : null;
-        // 0 before the follower has agreed where its log and the leader's are the same.
+        // The next index is 0 until the follower has confirmed where its log matches the leader's.
         long next = replicator == null ? 0 : Replicator.getNextIndex(replicator);
         return Math.max(0, next - 1);
     }
 
-    /** As leader, begins to feed a member that could not be reached before. */
-    public void feed(PeerId follower) {
-        ReplicatorGroup feeding = replicators;
-        if (feeding != null) {
-            feeding.checkReplicator(follower, true);
+    /** Starts replicating to a member that was unreachable, if this member is the leader. */
+    public void startReplication(PeerId follower) {
+        ReplicatorGroup replicatorGroup = replicators;
+        if (replicatorGroup != null) {
+            replicatorGroup.checkReplicator(follower, true);
         }
     }
 
     /**
-     * Calls another member.
+     * Sends a request to another member.
      *
-     * @throws RemotingException when the request was not sent; the callback is not called then
+     * @throws RemotingException if the request was not sent, in which case the callback is not
+     *     called
      */
     void call(NodeId to, Message request, InvokeCallback callback, long timeoutMs)
             throws RemotingException {
@@ -194,26 +208,30 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             throw new RemotingException(CALLS_MAX + " requests are already in flight");
         }
         if (request instanceof AppendEntriesRequest) {
-            gate.leading();
+            gate.onLeading();
         }
         RequestVoteRequest preVote =
                 request instanceof RequestVoteRequest vote && vote.getPreVote() ? vote : null;
-        long number = lastNumber.incrementAndGet();
-        calls.put(number, new Call(to, preVote, callback, System.nanoTime(), timeoutMs));
-        Message sent = trimmed.replace(number, request, calls::containsKey);
-        boolean isLost = isClosed || (sent != null && !send(to, new Envelope(false, number, sent)));
-        if (isLost && calls.remove(number) != null) {
+        long requestId = lastRequestId.incrementAndGet();
+        calls.put(requestId, new Call(to, preVote, callback, System.nanoTime(), timeoutMs));
+        Message sent = trimmed.replace(requestId, request, calls::containsKey);
+        boolean isLost =
+                isClosed || (sent != null && !send(to, new Envelope(false, requestId, sent)));
+        if (isLost && calls.remove(requestId) != null) {
             throw new RemotingException(
                     "Node " + to + " is disconnected or its send buffer is full");
         }
     }
 
-    private void endLateCalls() {
+    private void expireCalls() {
         try {
             calls.forEach(
-                    (number, call) -> {
-                        if (call.isLate()) {
-                            end(number, null, new InvokeTimeoutException(call.lateness()));
+                    (requestId, call) -> {
+                        if (call.isExpired()) {
+                            complete(
+                                    requestId,
+                                    null,
+                                    new InvokeTimeoutException(call.timeoutMessage()));
                         }
                     });
         } catch (RuntimeException e) {
@@ -221,8 +239,8 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         }
     }
 
-    private void end(long number, @Nullable Message response, @Nullable Exception failure) {
-        Call call = calls.remove(number);
+    private void complete(long requestId, @Nullable Message response, @Nullable Exception failure) {
+        Call call = calls.remove(requestId);
         if (call == null) {
             return;
         }
@@ -247,37 +265,38 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     public void received(NodeId from, ByteBuffer message) {
         try {
             Envelope envelope = Envelope.decode(message);
-            long number = envelope.number();
+            long requestId = envelope.requestId();
             if (envelope.isResponse()) {
                 if (envelope.message() instanceof AppendEntriesResponse append
                         && append.getSuccess()) {
                     following.add(from);
                 }
-                end(number, envelope.message(), null);
+                complete(requestId, envelope.message(), null);
             } else {
                 requests.handle(
-                        from, envelope.message(), response -> respond(from, number, response));
+                        from, envelope.message(), response -> respond(from, requestId, response));
             }
-        } catch (WaystationException notUnderstood) {
-            log.warn("Node {} sends {}", from, notUnderstood.getMessage());
+        } catch (WaystationException malformed) {
+            log.warn("Node {} sends {}", from, malformed.getMessage());
         }
     }
 
-    /** A response that is not taken is missed by its caller, in time. */
-    private void respond(NodeId to, long number, Message response) {
-        send(to, new Envelope(true, number, response));
+    /** Sends a response. If the transport rejects it, the caller's request times out. */
+    private void respond(NodeId to, long requestId, Message response) {
+        send(to, new Envelope(true, requestId, response));
     }
 
     @Override
     public void connected(NodeId peer) {
-        tell(() -> watch.found(peer));
+        notifyListener(() -> connectionListener.onConnected(peer));
     }
 
-    private void tell(Runnable news) {
+    private void notifyListener(Runnable event) {
         try {
-            workers.execute(news);
+            workers.execute(event);
         } catch (RejectedExecutionException overloaded) {
-            // Leaders and followers look for each other by themselves, too.
+            // Dropping the event is safe, because heartbeats and election timeouts also detect the
+            // change.
             log.debug("Failed to report a connection change: {}", overloaded.toString());
         }
     }
@@ -286,17 +305,17 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     public void disconnected(NodeId peer) {
         following.remove(peer);
         requests.disconnected(peer);
-        tell(() -> watch.lost(peer));
+        notifyListener(() -> connectionListener.onDisconnected(peer));
         calls.forEach(
-                (number, call) -> {
+                (requestId, call) -> {
                     if (call.to().equals(peer)) {
-                        String why = "No connection to node " + peer;
-                        end(number, null, new RemotingException(why));
+                        String reason = "No connection to node " + peer;
+                        complete(requestId, null, new RemotingException(reason));
                     }
                 });
     }
 
-    /** Calls that wait end with a failure. */
+    /** Closes the channel and fails all in-flight calls. */
     @Override
     public void close() {
         isClosed = true;
@@ -305,7 +324,8 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
             open.close();
         }
         requests.close();
-        calls.keySet().forEach(number -> end(number, null, new RemotingException("closed")));
+        calls.keySet()
+                .forEach(requestId -> complete(requestId, null, new RemotingException("closed")));
         sweeper.shutdownNow();
     }
 }

@@ -9,8 +9,8 @@ import io.waystation.spi.NodeId;
  * threads.
  */
 public interface LogOwner {
-    /** The leader no longer has the entries that this member needs. Called repeatedly. */
-    void behind(NodeId leader);
+    /** Called repeatedly while the leader no longer has the entries that this member needs. */
+    void rebuildRequired(NodeId leader);
 
     /**
      * Returns whether SOFAJRaft may process a request; otherwise it gets no response. May block.

@@ -2,7 +2,7 @@ package io.waystation.raft.rpc;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 
-/** A member's options, and its channel to the others. */
+/** SOFAJRaft's node options, extended with the group's channel. */
 public final class MemberOptions extends NodeOptions {
     private final GroupChannel channel;
 
@@ -20,7 +20,8 @@ public final class MemberOptions extends NodeOptions {
     }
 
     /**
-     * For what asks the options; timers that run stay as they are. Nothing if it is another by now.
+     * Sets the election timeout only if it has the expected value. This affects later reads of the
+     * option, but not timers that are already running.
      */
     public synchronized void replaceElectionTimeoutMs(int expectedMs, int timeoutMs) {
         if (getElectionTimeoutMs() == expectedMs) {

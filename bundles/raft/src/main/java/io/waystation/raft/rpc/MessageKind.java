@@ -26,7 +26,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The messages between members; the tags are part of the protocol. Nothing else is understood. */
+/**
+ * The message types that members exchange. The tags are part of the wire protocol, and any other
+ * tag is rejected.
+ */
 enum MessageKind {
     ERROR_RESPONSE(1, ErrorResponse.getDefaultInstance()),
     PING_REQUEST(2, PingRequest.getDefaultInstance()),
@@ -70,7 +73,9 @@ enum MessageKind {
     }
 
     /**
-     * @throws WaystationException ({@code ERROR}) when the bytes are no message of this tag
+     * Parses a message of the type that the tag identifies.
+     *
+     * @throws WaystationException ({@code ERROR}) if the tag is unknown or the bytes are malformed
      */
     static Message parse(int tag, ByteBuffer bytes) {
         MessageKind kind = BY_TAG.get(tag);

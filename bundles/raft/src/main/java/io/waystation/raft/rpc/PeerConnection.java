@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** What the processors remember of a connection from another member, as long as it is there. */
+/**
+ * The attributes that SOFAJRaft's processors attach to a peer's connection. They are discarded when
+ * the peer disconnects.
+ */
 final class PeerConnection implements Connection {
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
@@ -26,7 +29,10 @@ final class PeerConnection implements Connection {
         return attributes.putIfAbsent(key, value);
     }
 
-    /** The connection is the node's, not the group's: whoever waits for an answer times out. */
+    /**
+     * Does nothing, because the connection belongs to the node and not to this group. Pending
+     * requests time out.
+     */
     @Override
     public void close() {
         // Nothing to close.

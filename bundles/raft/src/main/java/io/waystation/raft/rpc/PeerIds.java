@@ -13,9 +13,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Members as SOFAJRaft names them: the node's id takes the place of an address. */
+/**
+ * Converts between Raft members and SOFAJRaft's peer ids, in which the node id takes the place of
+ * the host.
+ */
 public final class PeerIds {
-    /** Means nothing: members listen on no port of their own. */
+    /** A placeholder, because members have no port of their own. */
     private static final int PORT = 1;
 
     private PeerIds() {}
@@ -24,7 +27,7 @@ public final class PeerIds {
         return new PeerId(member.node().value(), PORT, member.number());
     }
 
-    /** Of those with whom a group begins. */
+    /** Returns the initial configuration for the given founders. */
     public static Configuration of(Collection<NodeId> voters) {
         return new Configuration(
                 voters.stream().map(voter -> of(new RaftMember(voter, 0))).toList());

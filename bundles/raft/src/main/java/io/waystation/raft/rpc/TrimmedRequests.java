@@ -14,38 +14,38 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * What becomes of a leader's requests that need frames which the log's owner has trimmed: the
- * follower can get no more from this log, and hears that it needs a snapshot. Thread-safe.
+ * Rewrites a leader's requests that refer to frames that the log's owner has trimmed. The follower
+ * cannot catch up from this log, so it is sent a snapshot request instead. Thread-safe.
  */
 final class TrimmedRequests {
-    /** Of the last request that said so, by member. */
-    private final Map<String, Long> numbers = new ConcurrentHashMap<>();
+    /** The id of the last snapshot request sent to each member. */
+    private final Map<String, Long> snapshotRequestIds = new ConcurrentHashMap<>();
 
     /**
-     * The request itself, if nothing is missing.
+     * Returns the request to send, which is the given one unless it refers to trimmed frames.
      *
-     * @param isUnderWay whether the request of a number waits for its answer
-     * @return null when nothing has to go: SOFAJRaft sends ahead, and all behind such a request is
-     *     in vain until that has ended
+     * @param isInFlight tests whether the request with a given id is still in flight
+     * @return null if nothing should be sent. SOFAJRaft pipelines requests, and entries are useless
+     *     while a snapshot request is in flight
      */
-    @Nullable Message replace(long number, Message request, LongPredicate isUnderWay) {
+    @Nullable Message replace(long requestId, Message request, LongPredicate isInFlight) {
         if (!(request instanceof AppendEntriesRequest append)) {
             return request;
         }
         boolean needsTrimmed = needsTrimmed(append);
         if (append.getEntriesCount() == 0) {
-            // A sign of life, which must go on.
+            // Heartbeats must continue, so only their reference to a trimmed frame is removed.
             return needsTrimmed
                     ? append.toBuilder().setPrevLogIndex(0).setPrevLogTerm(0).build()
                     : append;
         }
-        if (isUnderWay.test(numbers.getOrDefault(append.getPeerId(), 0L))) {
+        if (isInFlight.test(snapshotRequestIds.getOrDefault(append.getPeerId(), 0L))) {
             return null;
         }
         if (!needsTrimmed) {
             return append;
         }
-        numbers.put(append.getPeerId(), number);
+        snapshotRequestIds.put(append.getPeerId(), requestId);
         return snapshot(append);
     }
 

@@ -25,15 +25,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Restricts the vote of a restarted member. Its disk may be an older copy that has forgotten
- * entries and votes, so its own log does not show what a candidate needs. It votes, also for
- * itself, only if one of these holds:
+ * Restricts the vote of a restarted member. Its disk may be an outdated copy that lacks entries and
+ * votes, so its own log does not show what a candidate must have. It votes, also for itself, only
+ * if one of these conditions holds:
  *
  * <ol>
- *   <li>The candidate has what a leader had committed when this member first heard from one.
+ *   <li>The candidate has everything that was committed according to the first leader that
+ *       contacted this member.
  *   <li>All other voters have reported their logs, and none is longer than the candidate's.
- *   <li>The wait for them is over. The election then {@linkplain Term#skip skips} terms, so that it
- *       prevails over any term that only the missing voters know.
+ *   <li>The wait for the other voters has timed out. The election then {@linkplain Term#skip skips}
+ *       terms, so that it prevails over any term that only the missing voters have seen.
  * </ol>
  *
  * <p>Members without a leader report their logs in their pre-vote requests, so no other message is
@@ -47,7 +48,10 @@ public final class VoteGate {
     private final long waitNs;
     private final LongSupplier clockNs;
 
-    /** Null while the member is not running. Takes SOFAJRaft's lock: call it without this one. */
+    /**
+     * Supplies the other voters; null while the member is not running. The supplier takes
+     * SOFAJRaft's lock, so it must be called without holding this object's lock.
+     */
     private volatile @Nullable Supplier<Set<NodeId>> otherVoters;
 
     private volatile boolean isOpen;
@@ -59,13 +63,15 @@ public final class VoteGate {
     private final Set<NodeId> missing = new TreeSet<>();
     private long lastContactNs;
 
-    /** After the wait, the term that an election must exceed; 0 before. */
+    /** The term that an election must exceed once the wait has timed out; 0 until then. */
     private long skippedTerm;
 
     /**
-     * @param isRestart false for a new member, which has nothing to forget
-     * @param waitMs how long to wait for missing voters after the last one has appeared
-     * @param clockNs monotonic
+     * Creates a gate.
+     *
+     * @param isRestart false for a new member, which cannot have lost any state
+     * @param waitMs how long to wait for missing voters after the most recent one has appeared
+     * @param clockNs a monotonic clock
      */
     public VoteGate(String group, boolean isRestart, long waitMs, LongSupplier clockNs) {
         this.group = group;
@@ -74,12 +80,12 @@ public final class VoteGate {
         this.clockNs = clockNs;
     }
 
-    /** The member is running, and knows the other voters. */
+    /** Activates the gate once the member is running and can supply the other voters. */
     public void start(Supplier<Set<NodeId>> others) {
         otherVoters = others;
     }
 
-    /** The member is about to stop. */
+    /** Deactivates the gate before the member stops. All later vote requests are rejected. */
     public void stop() {
         otherVoters = null;
     }
@@ -92,22 +98,26 @@ public final class VoteGate {
         return Set.copyOf(missing);
     }
 
-    /** A node has reported that it has no log, so it is not awaited. */
+    /** Records that a node has no log, so that this member does not wait for it. */
     public synchronized void reportEmpty(NodeId node) {
         if (isWaiting) {
             reported.putIfAbsent(node, EMPTY);
         }
     }
 
-    /** This member leads, so its log has every committed entry. */
-    void leading() {
+    /**
+     * Lifts the restriction because this member is the leader, whose log has every committed entry.
+     */
+    void onLeading() {
         if (!isOpen) {
             isOpen = true;
         }
     }
 
-    /** Notes a leader's request. */
-    void following(AppendEntriesRequest request) {
+    /**
+     * Ends the wait on a leader's request, and records the commit index of the first such request.
+     */
+    void onLeaderRequest(AppendEntriesRequest request) {
         if (required == null || isWaiting) {
             synchronized (this) {
                 if (required == null) {
@@ -121,11 +131,12 @@ public final class VoteGate {
         }
     }
 
-    /** Returns the refusal of another member's request, or null if SOFAJRaft may decide. */
+    /** Returns a rejection of another member's vote request, or null if SOFAJRaft may decide. */
     @Nullable RequestVoteResponse screenRequest(NodeId candidate, RequestVoteRequest request) {
         Supplier<Set<NodeId>> others = otherVoters;
         if (others == null) {
-            // SOFAJRaft would deny that the member exists, which counts as an empty log.
+            // SOFAJRaft would respond that the member does not exist, which the candidate would
+            // count as an empty log.
             return refusal(0);
         }
         return isOpen || hasRequired(request)
@@ -133,7 +144,10 @@ public final class VoteGate {
                 : decide(others.get(), candidate, logOf(request), request);
     }
 
-    /** Returns the response to this member's own pre-vote request that SOFAJRaft may count. */
+    /**
+     * Filters a response to this member's own pre-vote request. A granted vote is replaced with a
+     * rejection if this member may not yet vote for itself.
+     */
     Object screenResponse(NodeId voter, RequestVoteRequest request, Object response) {
         Supplier<Set<NodeId>> others = otherVoters;
         if (isOpen || hasRequired(request)) {
@@ -202,7 +216,7 @@ public final class VoteGate {
         return new LogId(request.getLastLogIndex(), request.getLastLogTerm());
     }
 
-    /** A candidate adopts the term if it is higher than its own. */
+    /** Creates a rejection. The candidate adopts the given term if it is higher than its own. */
     private static RequestVoteResponse refusal(long term) {
         return RequestVoteResponse.newBuilder().setTerm(term).setGranted(false).build();
     }

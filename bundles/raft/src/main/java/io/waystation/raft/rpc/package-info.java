@@ -1,4 +1,4 @@
-/** SOFAJRaft's remote calls over a channel between nodes. */
+/** Carries SOFAJRaft's remote procedure calls over a channel of the node transport. */
 @NullMarked
 package io.waystation.raft.rpc;
 

@@ -25,33 +25,37 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Takes the place of snapshots where the owner of the log keeps the state: remembers up to where
- * the log is known to be committed, so that a start need not walk over all of it. SOFAJRaft never
- * gets to make one or to copy one: it would not send what is before the last mark, which other
- * members may need.
+ * Replaces snapshot storage for a log whose owner keeps the state. It persists only the known
+ * commit index, so that startup need not replay the entire log. SOFAJRaft never completes or copies
+ * a snapshot, because it would then stop sending earlier entries, which other members may still
+ * need.
  */
 public final class CommittedMark implements SnapshotStorage {
     private static final Logger log = LoggerFactory.getLogger(CommittedMark.class);
     private static final String NAME = "raft-committed";
 
-    private final MessageLog messages;
+    private final MessageLog messageLog;
     private final List<String> voters;
 
     /**
-     * @param voters of a log that has lost its beginning before the first mark
+     * Creates the storage.
+     *
+     * @param voters the voters to assume if the log was trimmed before the first mark was saved
      */
-    public CommittedMark(MessageLog messages, List<String> voters) {
-        this.messages = messages;
+    public CommittedMark(MessageLog messageLog, List<String> voters) {
+        this.messageLog = messageLog;
         this.voters = voters;
     }
 
-    /** What was trimmed by the log's owner was committed, marked or not. */
+    /**
+     * Advances the mark to the first frame of the log, because trimmed frames are always committed.
+     */
     @Override
     public boolean init(Void nothing) {
         SnapshotMeta mark = read();
-        long first = messages.bounds().firstIndex();
+        long first = messageLog.bounds().firstIndex();
         long marked = mark == null ? 0 : mark.getLastIncludedIndex();
-        LogFrame frame = first > marked + 1 ? messages.read(first) : null;
+        LogFrame frame = first > marked + 1 ? messageLog.read(first) : null;
         if (frame != null) {
             SnapshotMeta.Builder moved =
                     mark == null ? SnapshotMeta.newBuilder().addAllPeers(voters) : mark.toBuilder();
@@ -64,14 +68,14 @@ public final class CommittedMark implements SnapshotStorage {
     }
 
     /**
-     * The group begins with a log that others have written.
+     * Initializes the mark for a group that starts on an existing log.
      *
-     * @param index up to which that is known to be committed
+     * @param index the known commit index of that log
      */
-    public void begin(long index) {
-        LastConfigurations.forget(messages.meta());
-        LogBounds bounds = messages.bounds();
-        LogFrame frame = messages.read(index);
+    public void initialize(long index) {
+        LastConfigurations.clear(messageLog.meta());
+        LogBounds bounds = messageLog.bounds();
+        LogFrame frame = messageLog.read(index);
         Term term = frame == null ? bounds.lastTerm() : frame.term();
         write(
                 SnapshotMeta.newBuilder()
@@ -81,24 +85,28 @@ public final class CommittedMark implements SnapshotStorage {
                         .build());
     }
 
-    /** All up to there is committed, and in this log. What fails is made up for by the next one. */
-    public void keep(SnapshotMeta mark) {
+    /**
+     * Saves a mark, up to which all frames must be committed and in the local log. A failure is
+     * only logged, because the next mark replaces this one.
+     */
+    public void save(SnapshotMeta mark) {
         try {
-            // Learners: as when a log is opened.
+            // Omit the learners, because a member that restarts as a learner never becomes a
+            // candidate.
             write(mark.toBuilder().clearLearners().clearOldLearners().build());
         } catch (WaystationException failed) {
             log.warn("Failed to save the commit index: {}", failed.getMessage());
         }
     }
 
-    /** Up to where the log was known to be committed. */
+    /** Returns the saved commit index, or 0 if there is none. */
     public long index() {
         SnapshotMeta mark = read();
         return mark == null ? 0 : mark.getLastIncludedIndex();
     }
 
     private @Nullable SnapshotMeta read() {
-        byte[] stored = messages.meta().get(NAME);
+        byte[] stored = messageLog.meta().get(NAME);
         try {
             SnapshotMeta mark = stored == null ? null : SnapshotMeta.parseFrom(stored);
             return mark == null || mark.getLastIncludedIndex() == 0 ? null : mark;
@@ -109,7 +117,7 @@ public final class CommittedMark implements SnapshotStorage {
     }
 
     private void write(SnapshotMeta mark) {
-        messages.meta().put(NAME, mark.toByteArray());
+        messageLog.meta().put(NAME, mark.toByteArray());
     }
 
     @Override

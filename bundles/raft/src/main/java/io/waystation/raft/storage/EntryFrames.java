@@ -20,34 +20,36 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * SOFAJRaft's entries as frames of a log. The payload of a configuration is text: four lines with
- * the voters, the learners, and both of the configuration before while a change is under way; each
- * a list with commas.
+ * Converts between SOFAJRaft's log entries and log frames. The payload of a configuration frame is
+ * four lines of comma-separated text: the voters, the learners and, during a membership change, the
+ * old voters and the old learners.
  */
 final class EntryFrames {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY_PAYLOAD = ByteBuffer.allocate(0);
     private static final int LISTS = 4;
 
-    private final RecordForm form;
+    private final RecordCodec codec;
 
-    EntryFrames(RecordForm form) {
-        this.form = form;
+    EntryFrames(RecordCodec codec) {
+        this.codec = codec;
     }
 
     /**
-     * @param position where the log ends
+     * Converts an entry to a frame.
+     *
+     * @param position the current end position of the log
      */
     LogFrame frame(LogEntry entry, long position) {
         long index = entry.getId().getIndex();
         Term term = new Term(entry.getId().getTerm());
         return switch (entry.getType()) {
-            case ENTRY_TYPE_NO_OP -> new LogFrame(index, term, FrameKind.NO_OP, NOTHING);
+            case ENTRY_TYPE_NO_OP -> new LogFrame(index, term, FrameKind.NO_OP, EMPTY_PAYLOAD);
             case ENTRY_TYPE_CONFIGURATION ->
                     new LogFrame(index, term, FrameKind.CONFIGURATION, encodeLists(entry));
             case ENTRY_TYPE_DATA -> {
-                ByteBuffer record = form.record(entry.getData(), position);
+                ByteBuffer record = codec.encode(entry.getData(), position);
                 yield record == null
-                        ? new LogFrame(index, term, FrameKind.NO_OP, NOTHING)
+                        ? new LogFrame(index, term, FrameKind.NO_OP, EMPTY_PAYLOAD)
                         : new LogFrame(index, term, FrameKind.RECORD, record);
             }
             case ENTRY_TYPE_UNKNOWN ->
@@ -67,7 +69,7 @@ final class EntryFrames {
             }
             case RECORD -> {
                 entry.setType(EntryType.ENTRY_TYPE_DATA);
-                entry.setData(form.data(frame.payload()));
+                entry.setData(codec.decode(frame.payload()));
             }
         }
         return entry;

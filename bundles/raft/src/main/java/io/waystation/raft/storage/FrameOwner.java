@@ -7,42 +7,47 @@ import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 
-/** Knows what is kept of a log besides its tail. Called on the log's writing thread. */
+/**
+ * Controls the applying and trimming of the log behind a {@link MessageLogStorage}. Methods are
+ * called on the log's writer thread unless they are marked as thread-safe.
+ */
 public interface FrameOwner {
 
-    /** Of the first frame that members may be sent. Any thread. */
+    /** Returns the index of the first frame that can be sent to other members. Thread-safe. */
     long firstIndex();
 
     /**
-     * What SOFAJRaft is given for a frame before the first; null where it never asks for one. Any
-     * thread.
+     * Returns the placeholder that SOFAJRaft gets for a trimmed frame, or null if it never reads
+     * trimmed frames. Thread-safe.
      */
     @Nullable LogEntry trimmed(long index);
 
     /**
-     * Returns what SOFAJRaft is given for a frame that cannot be read; by default it gets the
-     * error. Any thread.
+     * Returns the placeholder that SOFAJRaft gets for an unreadable frame. The default rethrows the
+     * error. Thread-safe.
      */
     default LogEntry damaged(long index, StoreDamagedException damage) {
         throw damage;
     }
 
-    /** Frames were appended, and are durable. */
+    /** Called after appended frames have become durable. */
     void appended();
 
-    /** Whether others have written a frame, before there was this group. */
-    default boolean isOlder(LogFrame frame) {
+    /** Returns whether the frame was written before this Raft group started. */
+    default boolean isInherited(LogFrame frame) {
         return false;
     }
 
-    /** Frames behind an index are about to be cut off. */
-    default void cutting(long lastIndexKept) {
-        // Nobody misses them.
+    /** Called before the frames after the given index are truncated. */
+    default void beforeTruncate(long lastIndexKept) {
+        // By default, truncated frames need not be preserved.
     }
 
-    /** Frames before an index are no longer needed for the state machine. */
+    /** Discards the frames before the given index, which the state machine no longer needs. */
     void trim(long firstIndexKept);
 
-    /** A snapshot came that is ahead of the log: it goes on behind that. */
-    void restart(long nextIndex);
+    /**
+     * Resets the log to continue at the given index, after a snapshot beyond its end was installed.
+     */
+    void reset(long nextIndex);
 }

@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Keeps copies of a log's last configurations beside it: a start needs them and does not read the
- * whole log, which may have been trimmed since. For one thread.
+ * Keeps copies of the latest configuration frames in the log's metadata. Startup needs them, but
+ * does not scan the log, which may also have been trimmed. Not thread-safe.
  */
 final class LastConfigurations {
     private static final String NAME = "raft-configurations";
     private static final int HEADER_LENGTH = Long.BYTES + Long.BYTES + Integer.BYTES;
 
-    /** More than are ever uncommitted at once. */
+    /**
+     * The number of configurations to keep, which exceeds the number that can be uncommitted at
+     * once.
+     */
     private static final int KEPT_MAX = 32;
 
     private final LogMeta meta;
@@ -38,17 +41,19 @@ final class LastConfigurations {
         }
     }
 
-    /** Forgets all that are kept beside a log. */
-    static void forget(LogMeta meta) {
+    /** Deletes all configurations from a log's metadata. */
+    static void clear(LogMeta meta) {
         meta.put(NAME, new byte[0]);
     }
 
-    /** In ascending order. */
+    /** Returns the configuration frames in ascending index order. */
     List<LogFrame> all() {
         return List.copyOf(frames.values());
     }
 
-    /** Durable on return; the frame is to be written after that. */
+    /**
+     * Stores a configuration frame durably. Must be called before the frame is appended to the log.
+     */
     void add(LogFrame frame) {
         frames.put(frame.index(), frame);
         while (frames.size() > KEPT_MAX) {
@@ -57,8 +62,11 @@ final class LastConfigurations {
         write();
     }
 
-    /** Frames behind an index were cut off, or were never written. */
-    void cut(long lastIndexKept) {
+    /**
+     * Removes the configurations after the given index, whose frames were truncated or never
+     * written.
+     */
+    void truncateAfter(long lastIndexKept) {
         if (!frames.isEmpty() && frames.lastKey() > lastIndexKept) {
             frames.tailMap(lastIndexKept, false).clear();
             write();

@@ -19,7 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Term and vote, durable beside the log. For SOFAJRaft, which calls it under its lock. */
+/**
+ * Stores a member's term and vote durably in the log's metadata. SOFAJRaft calls it under its own
+ * lock.
+ */
 public final class LogMetaVotes implements RaftMetaStorage {
     private static final String NAME = "raft-vote";
 
@@ -27,37 +30,35 @@ public final class LogMetaVotes implements RaftMetaStorage {
     private @Nullable NodeImpl node;
     private long term;
     private PeerId vote = PeerId.emptyPeer();
-    private Runnable whenChanged = () -> {};
+    private Runnable changeCallback = () -> {};
 
     public LogMetaVotes(LogMeta meta) {
         this.meta = meta;
     }
 
-    /**
-     * @param callback called under SOFAJRaft's lock when term or vote have changed
-     */
+    /** Sets the callback that runs, under SOFAJRaft's lock, after the term or vote has changed. */
     public void onChange(Runnable callback) {
-        whenChanged = callback;
+        changeCallback = callback;
     }
 
-    /** Whether a member has ever kept a term beside this log. */
-    public boolean isKnown() {
+    /** Returns whether a term has ever been stored for this log. */
+    public boolean hasStoredTerm() {
         return meta.get(NAME) != null;
     }
 
     /**
-     * Returns whether the group has begun, as far as this member knows. A founder of a restored or
-     * seeded group starts with the term of its adopted log, which is not a vote.
+     * Returns whether this member has seen an election. A founder of a restored or seeded group
+     * starts with the term of its adopted log, which does not count.
      */
     public boolean hasVoted() {
         boolean isFounderAtFirstTerm =
                 MemberNumber.of(meta, Term.NONE).equals(OptionalInt.of(0))
-                        && AdoptedLog.lastTerm(meta).equals(Optional.of(new Term(keptTerm())));
-        return isKnown() && !isFounderAtFirstTerm;
+                        && AdoptedLog.lastTerm(meta).equals(Optional.of(new Term(storedTerm())));
+        return hasStoredTerm() && !isFounderAtFirstTerm;
     }
 
-    /** The term that is kept beside this log; 0 before the first vote. */
-    long keptTerm() {
+    /** Returns the stored term, or 0 if there is none. */
+    long storedTerm() {
         byte[] stored = meta.get(NAME);
         return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
     }
@@ -74,7 +75,7 @@ public final class LogMetaVotes implements RaftMetaStorage {
         return vote.parse(StandardCharsets.UTF_8.decode(in).toString());
     }
 
-    /** Whoever opened the log closes it. */
+    /** Does nothing, because the log's owner closes it. */
     @Override
     public void shutdown() {
         // Nothing to close.
@@ -93,11 +94,14 @@ public final class LogMetaVotes implements RaftMetaStorage {
         }
         term = newTerm;
         vote = newVote.copy();
-        whenChanged.run();
+        changeCallback.run();
         return true;
     }
 
-    /** A vote that a restart forgets must not be given: what is returned here is not looked at. */
+    /**
+     * Stops the member, because it must not grant a vote that a restart would lose. SOFAJRaft
+     * ignores the return value of the setters.
+     */
     private void fail(RuntimeException cause) {
         NodeImpl failing = node;
         if (failing != null) {

@@ -7,9 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /**
- * Which member a log is of: its number and since when its group is there, kept beside the log.
- * Earlier versions kept nothing for a member that began its group with the log; its vote tells that
- * it is one.
+ * Stores the member number and the group's base term in a log's metadata. Logs from earlier
+ * releases lack this entry for a founder, which is then recognized by its stored vote.
  */
 public final class MemberNumber {
     private static final String NAME = "raft-member";
@@ -17,28 +16,29 @@ public final class MemberNumber {
     private MemberNumber() {}
 
     /**
-     * Empty when the log is of no member yet.
+     * Returns the stored member number, or empty if the log has none for this base term.
      *
-     * @param since of the group, as in {@link io.waystation.raft.RaftLogOptions}
+     * @param baseTerm the group's base term, as in {@link io.waystation.raft.RaftLogOptions}
      */
-    public static OptionalInt of(LogMeta meta, Term since) {
+    public static OptionalInt of(LogMeta meta, Term baseTerm) {
         byte[] stored = meta.get(NAME);
         if (stored == null) {
-            boolean isFirst = since.equals(Term.NONE) && new LogMetaVotes(meta).keptTerm() > 0;
-            return isFirst ? OptionalInt.of(0) : OptionalInt.empty();
+            boolean isFounder =
+                    baseTerm.equals(Term.NONE) && new LogMetaVotes(meta).storedTerm() > 0;
+            return isFounder ? OptionalInt.of(0) : OptionalInt.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(stored);
         int number = in.getInt();
-        Term then = in.hasRemaining() ? new Term(in.getLong()) : Term.NONE;
-        return then.equals(since) ? OptionalInt.of(number) : OptionalInt.empty();
+        Term storedBaseTerm = in.hasRemaining() ? new Term(in.getLong()) : Term.NONE;
+        return storedBaseTerm.equals(baseTerm) ? OptionalInt.of(number) : OptionalInt.empty();
     }
 
-    /** Durable on return. */
-    public static void keep(LogMeta meta, Term since, int number) {
+    /** Stores the member number durably. */
+    public static void save(LogMeta meta, Term baseTerm, int number) {
         byte[] bytes =
                 ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
                         .putInt(number)
-                        .putLong(since.value())
+                        .putLong(baseTerm.value())
                         .array();
         meta.put(NAME, bytes);
     }

@@ -23,29 +23,30 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * SOFAJRaft's log on a {@link MessageLog}. Appends, truncations and resets come from one thread,
- * reads from any.
+ * Implements SOFAJRaft's log storage on a {@link MessageLog}. Appends, truncations and resets come
+ * from one thread; reads come from any thread.
  */
 public final class MessageLogStorage implements LogStorage {
     private static final Logger log = LoggerFactory.getLogger(MessageLogStorage.class);
 
-    private final MessageLog messages;
+    private final MessageLog messageLog;
     private final EntryFrames frames;
     private final FrameOwner owner;
     private final LastConfigurations configurations;
 
-    public MessageLogStorage(MessageLog messages, RecordForm form, FrameOwner owner) {
-        this.messages = messages;
-        this.frames = new EntryFrames(form);
+    public MessageLogStorage(MessageLog messageLog, RecordCodec codec, FrameOwner owner) {
+        this.messageLog = messageLog;
+        this.frames = new EntryFrames(codec);
         this.owner = owner;
-        this.configurations = new LastConfigurations(messages.meta());
+        this.configurations = new LastConfigurations(messageLog.meta());
     }
 
     @Override
     public boolean init(LogStorageOptions options) {
-        // What a killed process has written counts as durable from now on.
+        // An empty append fsyncs the frames that a killed process left behind, which count as
+        // durable from now on.
         append(List.of());
-        configurations.cut(getLastLogIndex());
+        configurations.truncateAfter(getLastLogIndex());
         for (LogFrame kept : configurations.all()) {
             if (kept.index() >= getFirstLogIndex() || owner.trimmed(kept.index()) != null) {
                 options.getConfigurationManager().add(configuration(frames.entry(kept)));
@@ -55,8 +56,8 @@ public final class MessageLogStorage implements LogStorage {
     }
 
     /**
-     * Without learners: one that starts as such would never stand for election, not even with a
-     * vote. Whoever leads takes them in again.
+     * Returns an entry's configuration without its learners. A member that starts as a learner
+     * would never become a candidate, even after its promotion. The leader adds the learners again.
      */
     private static ConfigurationEntry configuration(LogEntry entry) {
         Configuration old =
@@ -66,7 +67,7 @@ public final class MessageLogStorage implements LogStorage {
         return new ConfigurationEntry(entry.getId(), new Configuration(entry.getPeers()), old);
     }
 
-    /** Whoever opened the log closes it. */
+    /** Does nothing, because the log's owner closes it. */
     @Override
     public void shutdown() {
         // Nothing to close.
@@ -79,23 +80,28 @@ public final class MessageLogStorage implements LogStorage {
 
     @Override
     public long getLastLogIndex() {
-        return messages.bounds().lastIndex();
+        return messageLog.bounds().lastIndex();
     }
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
         LogFrame frame;
         try {
-            frame = index < owner.firstIndex() ? null : messages.read(index);
+            frame = index < owner.firstIndex() ? null : messageLog.read(index);
         } catch (StoreDamagedException damage) {
             return owner.damaged(index, damage);
         }
-        return frame == null ? owner.trimmed(index) : frames.entry(ofGroup(frame));
+        return frame == null
+                ? owner.trimmed(index)
+                : frames.entry(maskInheritedConfiguration(frame));
     }
 
-    /** Who belonged to an older group means nothing in this one. */
-    private LogFrame ofGroup(LogFrame frame) {
-        return frame.kind() == FrameKind.CONFIGURATION && owner.isOlder(frame)
+    /**
+     * Replaces an inherited configuration frame with a no-op, because an earlier group's membership
+     * does not apply to this group.
+     */
+    private LogFrame maskInheritedConfiguration(LogFrame frame) {
+        return frame.kind() == FrameKind.CONFIGURATION && owner.isInherited(frame)
                 ? new LogFrame(frame.index(), frame.term(), FrameKind.NO_OP, ByteBuffer.allocate(0))
                 : frame;
     }
@@ -112,7 +118,7 @@ public final class MessageLogStorage implements LogStorage {
         return appendEntries(List.of(entry)) == 1;
     }
 
-    /** Durable on return. */
+    /** Appends entries and blocks until they are durable. */
     @Override
     public int appendEntries(List<LogEntry> entries) {
         boolean isDone =
@@ -125,16 +131,16 @@ public final class MessageLogStorage implements LogStorage {
         return isDone ? entries.size() : 0;
     }
 
-    /** Durable on return. */
-    private void append(List<LogFrame> made) {
+    /** Appends frames and blocks until they are durable. */
+    private void append(List<LogFrame> batch) {
         CountDownLatch durable = new CountDownLatch(1);
-        messages.append(made, durable::countDown);
+        messageLog.append(batch, durable::countDown);
         await(durable);
     }
 
     private List<LogFrame> frames(List<LogEntry> entries) {
-        List<LogFrame> made = new ArrayList<>(entries.size());
-        long position = messages.bounds().endPosition();
+        List<LogFrame> batch = new ArrayList<>(entries.size());
+        long position = messageLog.bounds().endPosition();
         for (LogEntry entry : entries) {
             LogFrame frame = frames.frame(entry, position);
             if (frame.kind() == FrameKind.CONFIGURATION) {
@@ -142,9 +148,9 @@ public final class MessageLogStorage implements LogStorage {
             } else if (frame.kind() == FrameKind.RECORD) {
                 position = BatchRecord.of(frame.payload()).endPosition();
             }
-            made.add(frame);
+            batch.add(frame);
         }
-        return made;
+        return batch;
     }
 
     private static void await(CountDownLatch durable) {
@@ -168,7 +174,7 @@ public final class MessageLogStorage implements LogStorage {
                 "trim",
                 () -> {
                     if (newFirstIndex > getLastLogIndex() + 1) {
-                        owner.restart(newFirstIndex);
+                        owner.reset(newFirstIndex);
                     } else {
                         owner.trim(newFirstIndex);
                     }
@@ -178,11 +184,11 @@ public final class MessageLogStorage implements LogStorage {
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
         return attempt(
-                "cut",
+                "truncate",
                 () -> {
-                    owner.cutting(lastIndexKept);
-                    messages.truncateSuffix(lastIndexKept);
-                    configurations.cut(lastIndexKept);
+                    owner.beforeTruncate(lastIndexKept);
+                    messageLog.truncateSuffix(lastIndexKept);
+                    configurations.truncateAfter(lastIndexKept);
                 });
     }
 
@@ -191,18 +197,21 @@ public final class MessageLogStorage implements LogStorage {
         return attempt(
                 "reset",
                 () -> {
-                    owner.restart(nextIndex);
-                    configurations.cut(nextIndex - 1);
+                    owner.reset(nextIndex);
+                    configurations.truncateAfter(nextIndex - 1);
                 });
     }
 
-    /** SOFAJRaft stops the member when this is false. */
-    private static boolean attempt(String what, Runnable change) {
+    /**
+     * Runs a log operation and returns whether it succeeded. SOFAJRaft stops the member after a
+     * failure.
+     */
+    private static boolean attempt(String operation, Runnable change) {
         try {
             change.run();
             return true;
         } catch (WaystationException failed) {
-            log.error("Cannot {} a Raft log", what, failed);
+            log.error("Cannot {} a Raft log", operation, failed);
             return false;
         }
     }

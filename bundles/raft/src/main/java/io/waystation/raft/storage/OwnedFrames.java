@@ -17,42 +17,46 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.LongConsumer;
 
 /**
- * A log whose owner applies and trims it. SOFAJRaft cannot know that, and would stop a leader that
- * wants to read what is gone. It gets entries of a term that there never is; {@link
- * io.waystation.raft.rpc.GroupChannel} lets none of them go to another member.
+ * The frames of a log that an external owner applies and trims. SOFAJRaft is unaware of the
+ * trimming and would stop a leader that reads a missing entry. It therefore gets placeholder
+ * entries with an impossible term, which {@link io.waystation.raft.rpc.GroupChannel} never sends to
+ * another member.
  */
 public final class OwnedFrames implements FrameOwner {
-    /** Of what is trimmed. */
+    /** The term of a placeholder for a trimmed frame. */
     public static final long TRIMMED_TERM = -1;
 
-    private final MessageLog messages;
-    private final Term since;
-    private final Runnable whenAppended;
-    private final LongConsumer whenCut;
+    private final MessageLog messageLog;
+    private final Term baseTerm;
+    private final Runnable onAppended;
+    private final LongConsumer onTruncate;
     private volatile LogBounds durable;
 
     /**
-     * @param since frames up to this term are not of the group
-     * @param whenAppended called on the log's writing thread when {@link #durable} has grown
-     * @param whenCut called there before such frames behind an index are cut off
+     * Wraps a log.
+     *
+     * @param baseTerm the group's base term; frames up to this term are inherited
+     * @param onAppended called on the log's writer thread when {@link #durable} has advanced
+     * @param onTruncate called on that thread, with the last index to keep, before inherited frames
+     *     are truncated
      */
     public OwnedFrames(
-            MessageLog messages, Term since, Runnable whenAppended, LongConsumer whenCut) {
-        this.messages = messages;
-        this.since = since;
-        this.whenAppended = whenAppended;
-        this.whenCut = whenCut;
-        this.durable = messages.bounds();
+            MessageLog messageLog, Term baseTerm, Runnable onAppended, LongConsumer onTruncate) {
+        this.messageLog = messageLog;
+        this.baseTerm = baseTerm;
+        this.onAppended = onAppended;
+        this.onTruncate = onTruncate;
+        this.durable = messageLog.bounds();
     }
 
-    /** What the log holds durably, as of the last append. Any thread. */
+    /** Returns the durable bounds of the log as of the last append. Thread-safe. */
     public LogBounds durable() {
         return durable;
     }
 
     @Override
     public long firstIndex() {
-        return messages.bounds().firstIndex();
+        return messageLog.bounds().firstIndex();
     }
 
     @Override
@@ -61,12 +65,13 @@ public final class OwnedFrames implements FrameOwner {
     }
 
     /**
-     * Treats an applied frame as trimmed, so that the replay after a start passes it and no
-     * follower receives it. The last frame is excluded, because votes compare its term.
+     * Treats a damaged frame as trimmed if it has been applied, so that the replay at startup skips
+     * it and no follower receives it. The last frame is excluded, because elections compare its
+     * term.
      */
     @Override
     public LogEntry damaged(long index, StoreDamagedException damage) {
-        if (index > messages.appliedIndex() || index >= messages.bounds().lastIndex()) {
+        if (index > messageLog.appliedIndex() || index >= messageLog.bounds().lastIndex()) {
             throw damage;
         }
         return placeholder(index);
@@ -80,31 +85,31 @@ public final class OwnedFrames implements FrameOwner {
 
     @Override
     public void appended() {
-        durable = messages.bounds();
-        whenAppended.run();
+        durable = messageLog.bounds();
+        onAppended.run();
     }
 
     @Override
-    public boolean isOlder(LogFrame frame) {
-        return frame.term().compareTo(since) <= 0;
+    public boolean isInherited(LogFrame frame) {
+        return frame.term().compareTo(baseTerm) <= 0;
     }
 
     @Override
-    public void cutting(long lastIndexKept) {
-        LogFrame first = messages.read(lastIndexKept + 1);
-        if (first != null && isOlder(first)) {
-            whenCut.accept(lastIndexKept);
+    public void beforeTruncate(long lastIndexKept) {
+        LogFrame first = messageLog.read(lastIndexKept + 1);
+        if (first != null && isInherited(first)) {
+            onTruncate.accept(lastIndexKept);
         }
     }
 
-    /** Its owner trims by its own rules. */
+    /** Does nothing, because the owner trims the log by its own retention rules. */
     @Override
     public void trim(long firstIndexKept) {
-        // Nothing to let go of.
+        // No frames are discarded here.
     }
 
     @Override
-    public void restart(long nextIndex) {
+    public void reset(long nextIndex) {
         throw new WaystationException(
                 Category.FATAL,
                 "Resetting to frame " + nextIndex + " would discard the entire log");

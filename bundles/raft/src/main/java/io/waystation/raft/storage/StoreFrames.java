@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * Moves what is committed on from a store's journal, so that this stays short, and lets go of what
- * is trimmed. The store keeps no state here: the state machine does.
+ * The frames of a log that the Raft group itself owns. It moves committed frames out of the store's
+ * journal, which keeps the journal short, and discards trimmed frames. The state is kept by the
+ * state machine, not by this store.
  */
 public final class StoreFrames implements FrameOwner {
-    private static final StateChanges NOTHING = new StateChanges();
+    private static final StateChanges NO_CHANGES = new StateChanges();
 
     private static final String FIRST_INDEX = "raft-first-index";
 
@@ -32,19 +33,22 @@ public final class StoreFrames implements FrameOwner {
         firstIndexKept = stored == null ? 1 : ByteBuffer.wrap(stored).getLong();
     }
 
-    /** The store keeps more than asked for; that is hidden. */
+    /**
+     * Returns the first index that SOFAJRaft has kept. The store may retain earlier frames, which
+     * are hidden.
+     */
     @Override
     public long firstIndex() {
         return Math.max(firstIndexKept, store.log().bounds().firstIndex());
     }
 
-    /** It is SOFAJRaft that trims, and knows what. */
+    /** Returns null, because SOFAJRaft trims this log itself and never reads trimmed frames. */
     @Override
     public @Nullable LogEntry trimmed(long index) {
         return null;
     }
 
-    /** Frames up to an index are committed, though perhaps not in this log yet. Any thread. */
+    /** Records the commit index, which may be ahead of the local log. Thread-safe. */
     public void committed(long index) {
         committedIndex = index;
     }
@@ -57,7 +61,7 @@ public final class StoreFrames implements FrameOwner {
     private void applyThrough(long index) {
         long last = Math.min(index, store.log().bounds().lastIndex());
         for (long next = store.appliedIndex() + 1; next <= last; next++) {
-            store.apply(next, record(next), NOTHING);
+            store.apply(next, record(next), NO_CHANGES);
         }
     }
 
@@ -73,10 +77,13 @@ public final class StoreFrames implements FrameOwner {
         applyThrough(newFirstIndex - 1);
         store.trim(positionFrom(newFirstIndex));
         store.log().truncatePrefix(newFirstIndex);
-        keepFrom(newFirstIndex);
+        saveFirstIndex(newFirstIndex);
     }
 
-    /** Of the first record from an index on, or else of the log's end. */
+    /**
+     * Returns the position of the first record at or after the index, or the log's end position if
+     * there is none.
+     */
     private long positionFrom(long index) {
         LogBounds bounds = store.log().bounds();
         for (long next = index; next <= bounds.lastIndex(); next++) {
@@ -89,12 +96,12 @@ public final class StoreFrames implements FrameOwner {
     }
 
     @Override
-    public void restart(long nextIndex) {
+    public void reset(long nextIndex) {
         store.log().reset(nextIndex, store.log().bounds().endPosition());
-        keepFrom(nextIndex);
+        saveFirstIndex(nextIndex);
     }
 
-    private void keepFrom(long index) {
+    private void saveFirstIndex(long index) {
         byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(index).array();
         store.log().meta().put(FIRST_INDEX, bytes);
         firstIndexKept = index;

@@ -1,4 +1,4 @@
-/** SOFAJRaft's log, term and vote on the log of a store. */
+/** Stores SOFAJRaft's log, term and vote in the message log of a Waystation store. */
 @NullMarked
 package io.waystation.raft.storage;
 

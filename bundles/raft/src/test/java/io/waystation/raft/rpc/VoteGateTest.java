@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The vote of a restarted member whose peers are n2 and n3. All logs end in term 1. */
+/** Tests the vote of a restarted member whose peers are n2 and n3. All logs end in term 1. */
 class VoteGateTest {
     private static final NodeId N2 = new NodeId("n2");
     private static final NodeId N3 = new NodeId("n3");
@@ -60,8 +60,8 @@ class VoteGateTest {
     }
 
     @Test
-    void votesAtOnceForACandidateWithWhatALeaderHadCommitted() {
-        gate.following(
+    void votesImmediatelyForCandidateWithCommittedEntries() {
+        gate.onLeaderRequest(
                 AppendEntriesRequest.newBuilder()
                         .setGroupId("g")
                         .setServerId("n3")

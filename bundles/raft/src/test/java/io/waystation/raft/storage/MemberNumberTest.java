@@ -14,17 +14,20 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 
 class MemberNumberTest {
-    /** As earlier versions left it; one that joins and is stopped on the way has no term yet. */
+    /**
+     * Earlier releases stored no number for a founder. A joining member that is stopped halfway has
+     * no term yet, so it is not mistaken for one.
+     */
     @Test
-    void whoHasVotedWithoutANumberHasBegunTheGroup(@TempDir Path folder) {
-        try (GroupStore store = SmallStores.open(folder)) {
+    void logWithVoteButNoNumberBelongsToFounder(@TempDir Path directory) {
+        try (GroupStore store = SmallStores.open(directory)) {
             LogMeta meta = store.log().meta();
             LogMetaVotes votes = new LogMetaVotes(meta);
             votes.setTerm(0);
             assertEquals(OptionalInt.empty(), MemberNumber.of(meta, Term.NONE));
             votes.setTerm(1);
             assertEquals(OptionalInt.of(0), MemberNumber.of(meta, Term.NONE));
-            MemberNumber.keep(meta, Term.NONE, 7);
+            MemberNumber.save(meta, Term.NONE, 7);
             assertEquals(OptionalInt.of(7), MemberNumber.of(meta, Term.NONE));
         }
     }

@@ -29,14 +29,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What SOFAJRaft may expect of its log, each time before and after a restart. */
+/** Tests the log storage contract that SOFAJRaft relies on, both before and after a restart. */
 class MessageLogStorageTest {
     private static final List<PeerId> PEERS = List.of(PeerId.parsePeer("n1:1"));
     private static final List<PeerId> MORE_PEERS =
             List.of(PeerId.parsePeer("n1:1"), PeerId.parsePeer("n2:1"));
 
-    /** An open log. */
-    private record Opened(
+    /** An open log storage with its collaborators. */
+    private record OpenLog(
             MessageLogStorage log, StoreFrames frames, ConfigurationManager configurations) {
         List<String> texts() {
             List<String> texts = new ArrayList<>();
@@ -48,27 +48,28 @@ class MessageLogStorageTest {
         }
     }
 
-    private static void use(Path folder, Consumer<Opened> action) {
-        try (GroupStore store = SmallStores.open(folder)) {
+    private static void withLog(Path directory, Consumer<OpenLog> action) {
+        try (GroupStore store = SmallStores.open(directory)) {
             StoreFrames frames = new StoreFrames(store);
-            MessageLogStorage log = new MessageLogStorage(store.log(), new CommandForm(), frames);
+            MessageLogStorage log = new MessageLogStorage(store.log(), new CommandCodec(), frames);
             ConfigurationManager configurations = new ConfigurationManager();
             LogStorageOptions options = new LogStorageOptions();
             options.setConfigurationManager(configurations);
             assertTrue(log.init(options));
-            action.accept(new Opened(log, frames, configurations));
+            action.accept(new OpenLog(log, frames, configurations));
         }
     }
 
-    /** Does something, and looks at what there is before and after a restart. */
-    private static void change(Path folder, Consumer<MessageLogStorage> action, String... texts) {
-        use(
-                folder,
+    /** Applies an action, and checks the log's content before and after a restart. */
+    private static void assertLogAfter(
+            Path directory, Consumer<MessageLogStorage> action, String... texts) {
+        withLog(
+                directory,
                 it -> {
                     action.accept(it.log());
                     assertEquals(List.of(texts), it.texts());
                 });
-        use(folder, it -> assertEquals(List.of(texts), it.texts()));
+        withLog(directory, it -> assertEquals(List.of(texts), it.texts()));
     }
 
     private static String text(LogEntry entry) {
@@ -105,9 +106,9 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void isEmptyAtFirst(@TempDir Path folder) {
-        use(
-                folder,
+    void isInitiallyEmpty(@TempDir Path directory) {
+        withLog(
+                directory,
                 it -> {
                     assertEquals(1, it.log().getFirstLogIndex());
                     assertEquals(0, it.log().getLastLogIndex());
@@ -116,9 +117,9 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void keepsEveryKindOfEntry(@TempDir Path folder) {
-        change(
-                folder,
+    void keepsEveryKindOfEntry(@TempDir Path directory) {
+        assertLogAfter(
+                directory,
                 log -> {
                     append(log, members(1, 1, PEERS), data(1, 2, "a"), data(1, 3, ""));
                     append(log, entry(2, 4, EntryType.ENTRY_TYPE_NO_OP), data(2, 5, "b"));
@@ -131,9 +132,9 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void forgetsATail(@TempDir Path folder) {
-        change(
-                folder,
+    void truncatesSuffix(@TempDir Path directory) {
+        assertLogAfter(
+                directory,
                 log -> {
                     append(log, members(1, 1, PEERS), data(1, 2, "a"), data(1, 3, "b"));
                     assertTrue(log.truncateSuffix(2));
@@ -147,9 +148,9 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void hidesWhatIsTrimmed(@TempDir Path folder) {
-        change(
-                folder,
+    void hidesTrimmedEntries(@TempDir Path directory) {
+        assertLogAfter(
+                directory,
                 log -> {
                     append(log, members(1, 1, PEERS), data(1, 2, "a"), data(1, 3, "b"));
                     assertTrue(log.truncatePrefix(3));
@@ -157,27 +158,27 @@ class MessageLogStorageTest {
                     assertNull(log.getEntry(2));
                 },
                 "1/b");
-        change(folder, log -> assertTrue(log.truncatePrefix(4)));
-        change(folder, log -> append(log, data(2, 4, "c")), "2/c");
+        assertLogAfter(directory, log -> assertTrue(log.truncatePrefix(4)));
+        assertLogAfter(directory, log -> append(log, data(2, 4, "c")), "2/c");
     }
 
     @Test
-    void goesOnBehindASnapshotThatIsAhead(@TempDir Path folder) {
-        change(
-                folder,
+    void continuesAfterSnapshotBeyondLogEnd(@TempDir Path directory) {
+        assertLogAfter(
+                directory,
                 log -> {
                     append(log, members(1, 1, PEERS), data(1, 2, "a"));
                     assertTrue(log.truncatePrefix(10));
                     assertEquals(10, log.getFirstLogIndex());
                     assertEquals(9, log.getLastLogIndex());
                 });
-        change(folder, log -> append(log, data(4, 10, "b")), "4/b");
+        assertLogAfter(directory, log -> append(log, data(4, 10, "b")), "4/b");
     }
 
     @Test
-    void beginsAnewWhenReset(@TempDir Path folder) {
-        change(
-                folder,
+    void resetDiscardsAllEntries(@TempDir Path directory) {
+        assertLogAfter(
+                directory,
                 log -> {
                     append(log, members(1, 1, PEERS), data(1, 2, "a"), data(1, 3, "b"));
                     assertTrue(log.reset(3));
@@ -188,17 +189,17 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void loadsConfigurationsThatStillStand(@TempDir Path folder) {
-        use(
-                folder,
+    void loadsOnlyUntruncatedConfigurations(@TempDir Path directory) {
+        withLog(
+                directory,
                 it -> {
                     append(it.log(), members(1, 1, PEERS), data(1, 2, "a"));
                     append(it.log(), members(2, 3, PEERS), members(2, 4, PEERS));
                     assertTrue(it.log().truncateSuffix(2));
                     append(it.log(), data(3, 3, "b"), members(3, 4, MORE_PEERS));
                 });
-        use(
-                folder,
+        withLog(
+                directory,
                 it -> {
                     assertEquals(1, it.configurations().get(3).getId().getIndex());
                     assertEquals(
@@ -210,11 +211,11 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void movesWhatIsCommittedOnAndStillReadsIt(@TempDir Path folder) {
+    void readsCommittedEntriesAfterTheyLeaveTheJournal(@TempDir Path directory) {
         int count = 3000;
         String kilobyte = "x".repeat(1000);
-        use(
-                folder,
+        withLog(
+                directory,
                 it -> {
                     for (int i = 1; i <= count; i++) {
                         append(it.log(), data(1, i, kilobyte));
@@ -222,8 +223,8 @@ class MessageLogStorageTest {
                     }
                     assertTrue(it.log().truncatePrefix(2500));
                 });
-        use(
-                folder,
+        withLog(
+                directory,
                 it -> {
                     assertEquals(2500, it.log().getFirstLogIndex());
                     assertEquals(count, it.log().getLastLogIndex());
@@ -234,28 +235,29 @@ class MessageLogStorageTest {
     }
 
     @Test
-    void takesNothingWhoseRecordDoesNotContinueTheLog() {
-        StampedForm form = new StampedForm();
-        ByteBuffer record = new CommandForm().record(ByteBuffer.wrap(new byte[] {1}), 100);
-        assertNull(form.record(record, 99));
-        assertEquals(record, form.record(record, 100));
+    void rejectsRecordThatDoesNotContinueTheLog() {
+        PositionedRecordCodec codec = new PositionedRecordCodec();
+        ByteBuffer record = new CommandCodec().encode(ByteBuffer.wrap(new byte[] {1}), 100);
+        assertNull(codec.encode(record, 99));
+        assertEquals(record, codec.encode(record, 100));
     }
 
     @Test
-    void storesAnOffsetGapAndTheRecordsAfterItInOneAppend(@TempDir Path folder) {
+    void storesAnOffsetGapAndTheRecordsAfterItInOneAppend(@TempDir Path directory) {
         BatchBuilder builder = new BatchBuilder(128);
         builder.begin(1L << 36, 0);
         var unused = builder.beginEntry(EntryKind.HOLE, 1, 0);
         builder.endEntry();
         BatchRecord gap = builder.finish();
-        ByteBuffer next = new CommandForm().record(ByteBuffer.allocate(1), gap.endPosition());
+        ByteBuffer next = new CommandCodec().encode(ByteBuffer.allocate(1), gap.endPosition());
         LogEntry first = entry(1, 1, EntryType.ENTRY_TYPE_DATA);
         first.setData(gap.bytes());
         LogEntry second = entry(1, 2, EntryType.ENTRY_TYPE_DATA);
         second.setData(next);
-        try (GroupStore store = SmallStores.open(folder)) {
+        try (GroupStore store = SmallStores.open(directory)) {
             MessageLogStorage log =
-                    new MessageLogStorage(store.log(), new StampedForm(), new StoreFrames(store));
+                    new MessageLogStorage(
+                            store.log(), new PositionedRecordCodec(), new StoreFrames(store));
             append(log, first, second);
             assertEquals(gap.bytes(), present(log.getEntry(1)).getData());
             assertEquals(next, present(log.getEntry(2)).getData());

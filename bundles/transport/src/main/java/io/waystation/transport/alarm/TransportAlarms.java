@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class TransportAlarms implements ReplicaAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(TransportAlarms.class);
 
-    /** Further alarms are dropped until one of these clears. */
+    /** The maximum number of active alarms. Further alarms are dropped until one clears. */
     private static final int ALARMS_MAX = 100;
 
     private final Map<String, Raised> raised = new ConcurrentSkipListMap<>();

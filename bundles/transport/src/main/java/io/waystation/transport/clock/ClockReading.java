@@ -1,11 +1,11 @@
 package io.waystation.transport.clock;
 
 /**
- * One node's wall clock, as an offset from this node's monotonic clock. It therefore stays valid
- * when this node's wall clock jumps.
+ * A measurement of one node's wall clock, as an offset from this node's monotonic clock, so that it
+ * stays valid when this node's wall clock jumps.
  *
- * @param offsetMs the least that the node's wall clock is ahead of the monotonic clock
- * @param errorMs how much more it may be ahead: the round-trip time of the measurement
+ * @param offsetMs the lower bound of the offset
+ * @param errorMs the uncertainty above that bound, which is the round-trip time of the measurement
  * @param isCurrent whether the node is this one or is connected
  */
 record ClockReading(long offsetMs, long errorMs, boolean isCurrent) {

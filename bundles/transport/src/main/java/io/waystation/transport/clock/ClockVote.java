@@ -36,8 +36,8 @@ record ClockVote(ClockReading own, Collection<ClockReading> peers, int nodeCount
     }
 
     /**
-     * Returns the clock to follow. Without a majority it is the earliest one, because a late timer
-     * or deletion can be made up for and an early one cannot.
+     * Returns the clock to follow. Without a majority it is the earliest one, because firing a
+     * timer or deleting data late is recoverable, whereas doing so early is not.
      */
     ClockReading choice() {
         if (!isPossible()) {

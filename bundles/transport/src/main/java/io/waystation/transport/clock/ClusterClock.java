@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * milliseconds in 8 bytes, big-endian.
  */
 public final class ClusterClock implements NodeClock, AutoCloseable {
-    /** Clocks that differ by more than this disagree. */
+    /** The largest difference at which two clocks still agree. */
     static final long SKEW_MS_MAX = 5_000;
 
     private static final String CHANNEL = "clock";
@@ -40,7 +40,10 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int TASKS_MAX = 16;
 
-    /** A peer that is down keeps its vote, until drift could have invalidated the reading. */
+    /**
+     * The maximum age of a reading. A peer that is down keeps its vote until clock drift could have
+     * invalidated its reading.
+     */
     private static final long READING_AGE_MS_MAX = TimeUnit.HOURS.toMillis(12);
 
     private final NodeClock machine;
@@ -50,7 +53,7 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
     private final Map<NodeId, Measurement> measurements = new TreeMap<>(); // Guarded by this.
     private volatile @Nullable NodeChannel channel;
 
-    /** Null while the machine's clock applies unchecked. */
+    /** The result of the last vote, or null while the machine's clock is used unchecked. */
     private volatile @Nullable Choice choice;
 
     private record Measurement(ClockReading reading, long takenMs) {}
@@ -80,7 +83,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
             ReplicaAlarms alarms) {
         ClusterClock clock = new ClusterClock(machine, transport, environment, alarms);
         clock.channel = transport.open(CHANNEL, clock.new Listener());
-        // Peers that connected before the channel was assigned have not been asked yet.
+        // Peers that connected before the channel field was assigned have not been sent a request
+        // yet.
         transport.nodes().forEach(clock::request);
         clock.executor.execute(clock::tick);
         return clock;
@@ -122,7 +126,7 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
     private void send(NodeId peer, ByteBuffer message) {
         NodeChannel open = channel;
         if (open != null) {
-            // A lost message is made up for at the next interval.
+            // A lost message is harmless, because the measurement is repeated at the next interval.
             boolean unused = open.send(peer, message.flip());
         }
     }
@@ -171,7 +175,10 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
         return new Outcome(vote, peers);
     }
 
-    /** A node that agrees with the majority leaves the alarm to the node that does not. */
+    /**
+     * Raises or clears the clock skew alarm. Only a node that does not agree with a majority raises
+     * it.
+     */
     private void report(Outcome outcome) {
         ClockReading own = outcome.vote().own();
         Optional<ClockReading> majority = outcome.vote().majority();

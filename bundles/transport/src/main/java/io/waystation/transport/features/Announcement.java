@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The only message of the protocol: the sender's stored state.
+ * The only message of the feature negotiation protocol, which carries the sender's stored state.
  *
- * @param nodes all nodes that the sender knows, including itself
+ * @param nodes all nodes known to the sender, including itself
  */
 record Announcement(FeatureState state, Set<NodeId> nodes) {
 

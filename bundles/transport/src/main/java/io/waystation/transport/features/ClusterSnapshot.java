@@ -17,9 +17,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What a node knows about its cluster at one instant, and the rules that apply to it. No I/O.
+ * A node's view of its cluster at one instant, with the rules for its state transitions. Performs
+ * no I/O.
  *
- * @param own this node's state and all nodes that it knows
+ * @param own this node's state and all nodes known to it
  * @param supported the highest level of each connected node, including this one
  * @param announced the last announcement of each connected node, including this one; nodes of the
  *     first release send none
@@ -38,8 +39,8 @@ record ClusterSnapshot(
         if (current.stage() == Stage.JOINING) {
             return join();
         }
-        // Only an operator's decision spreads to members: a node that was created at a higher
-        // level must not finalize the cluster that it is connected to.
+        // Members adopt only an operator's finalization. A node that was created at a higher level
+        // must not finalize the cluster that it connects to.
         return states().filter(
                         state -> state.stage() == Stage.FINALIZED && !state.conflictsWith(current))
                 .filter(state -> !current.level().isAtLeast(state.level()))
@@ -49,8 +50,9 @@ record ClusterSnapshot(
     }
 
     /**
-     * Returns the state that a joining node must move to if it has lost its data. It never creates
-     * a cluster alone, and accepts another id only if none of its peers has the recorded one.
+     * Returns the state that a joining node must move to if it has lost its data. Such a node never
+     * creates a cluster by itself, and accepts another cluster id only if none of its peers has the
+     * recorded one.
      */
     FeatureState rejoin(Optional<ClusterId> recorded) {
         Optional<FeatureState> member =
@@ -69,8 +71,8 @@ record ClusterSnapshot(
     }
 
     /**
-     * Reconciles an unconfirmed id with that of the controller which this node follows. The node
-     * takes that id, and confirms it once most nodes have it.
+     * Reconciles an unconfirmed cluster id with that of the controller which this node follows. The
+     * node adopts the controller's id, and confirms it once a majority of the nodes has it.
      */
     FeatureState following(ClusterId controllerId) {
         FeatureState current = own.state();

@@ -60,7 +60,7 @@ final class Leadership {
         }
         RaftMembers next = wanted.next(now, self, close(log, lately));
         if (next != null) {
-            log.change(next);
+            log.changeMembers(next);
         }
     }
 
@@ -79,7 +79,7 @@ final class Leadership {
 
     /** Who follows closely, on a drained node only where there is nobody else. */
     private @Nullable NodeId heir(RaftLog log, long lately) {
-        return log.holding(lately).stream()
+        return log.replicatedTo(lately).stream()
                 .filter(node -> !node.equals(self) && !wanted.isUnwanted(node))
                 .min(Comparator.comparing(wanted::isDrained))
                 .orElse(null);

@@ -83,7 +83,8 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         this.ledNs = context.environment().clock().monotonicNs();
         this.masteredNs = ledNs;
         this.leadership = new Leadership(context.node(), context.environment().clock(), wanted);
-        this.zones = new ZoneGate(context, index -> log == null ? Set.of() : log.holding(index));
+        this.zones =
+                new ZoneGate(context, index -> log == null ? Set.of() : log.replicatedTo(index));
     }
 
     /** Nodes that may have a replica, too. */
@@ -96,7 +97,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
 
     @Override
     public void start() {
-        OptionalInt known = logs.number(context.log(), era.since());
+        OptionalInt known = logs.memberNumber(context.log(), era.since());
         if (known.isPresent()) {
             open(known.getAsInt());
         } else if (!era.isFirst()) {
@@ -212,12 +213,12 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         if (isMaster || (leader != null && !leader.equals(context.node()))) {
             masteredNs = nowNs;
         }
-        open.stand(!wanted.isDrained(context.node()) || nowNs - ledNs >= STAND_IN_NS);
+        open.setElectable(!wanted.isDrained(context.node()) || nowNs - ledNs >= STAND_IN_NS);
     }
 
     private void look(RaftLog open) {
         standOrWait(open);
-        Set<NodeId> now = open.holding(committedAtTick);
+        Set<NodeId> now = open.replicatedTo(committedAtTick);
         if (!now.isEmpty()) {
             leadership.act(open, committedAtTick);
         } else {
@@ -331,17 +332,17 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     }
 
     @Override
-    public void behind(NodeId leader) {
+    public void rebuildRequired(NodeId leader) {
         context.listener().onRebuild(leader);
     }
 
     @Override
-    public void ahead(NodeId leader) {
+    public void aheadOfLeader(NodeId leader) {
         context.listener().alarms().raise(RecoveryAlarms.ahead(context.node(), leader));
     }
 
     @Override
-    public void cutting(long lastIndexKept) {
+    public void beforeTruncate(long lastIndexKept) {
         context.ports().quarantine().keep(term, context.log().behind(lastIndexKept));
     }
 

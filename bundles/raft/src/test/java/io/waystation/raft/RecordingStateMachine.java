@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps the commands in their order. */
-final class ListMachine implements RaftStateMachine {
+/** A state machine that records the applied commands in order. */
+final class RecordingStateMachine implements RaftStateMachine {
     private final List<String> commands = new ArrayList<>();
     private volatile long term;
     private volatile int loads;
@@ -36,15 +36,15 @@ final class ListMachine implements RaftStateMachine {
     }
 
     @Override
-    public synchronized void saveSnapshot(Path folder) throws IOException {
-        Files.write(folder.resolve("commands"), commands);
+    public synchronized void saveSnapshot(Path directory) throws IOException {
+        Files.write(directory.resolve("commands"), commands);
         saves++;
     }
 
     @Override
-    public synchronized void loadSnapshot(Path folder) throws IOException {
+    public synchronized void loadSnapshot(Path directory) throws IOException {
         commands.clear();
-        commands.addAll(Files.readAllLines(folder.resolve("commands")));
+        commands.addAll(Files.readAllLines(directory.resolve("commands")));
         loads++;
     }
 

@@ -30,8 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Hands other members' requests to SOFAJRaft's processors. Thread-safe; never blocks. */
-final class Requests {
+/** Dispatches requests from other members to SOFAJRaft's processors. Thread-safe; never blocks. */
+final class RequestDispatcher {
     private final Executor workers;
     private final @Nullable LogOwner owner;
     private final VoteGate gate;
@@ -40,9 +40,11 @@ final class Requests {
     private final Map<NodeId, PeerConnection> connections = new ConcurrentHashMap<>();
 
     /**
-     * @param owner as for {@link GroupChannel}
+     * Creates a dispatcher.
+     *
+     * @param owner the log's owner, or null for a member that catches up from snapshots
      */
-    Requests(Executor workers, @Nullable LogOwner owner, VoteGate gate) {
+    RequestDispatcher(Executor workers, @Nullable LogOwner owner, VoteGate gate) {
         this.gate = gate;
         this.workers = workers;
         this.owner = owner;
@@ -53,7 +55,8 @@ final class Requests {
                                 new RequestVoteRequestProcessor(workers),
                                 owner == null
                                         ? new InstallSnapshotRequestProcessor(workers)
-                                        : new BehindProcessor(workers, owner::behind),
+                                        : new RebuildRequiredProcessor(
+                                                workers, owner::rebuildRequired),
                                 new GetFileRequestProcessor(workers),
                                 new TimeoutNowRequestProcessor(workers),
                                 new ReadIndexRequestProcessor(workers),
@@ -84,7 +87,7 @@ final class Requests {
 
     private boolean isAdmitted(NodeId from, Message request, Consumer<Message> respond) {
         if (request instanceof AppendEntriesRequest append) {
-            gate.following(append);
+            gate.onLeaderRequest(append);
             return owner == null || owner.admits(from, append);
         }
         Message refusal =
@@ -95,7 +98,10 @@ final class Requests {
         return refusal == null;
     }
 
-    /** What a leader appends is handled in the order in which it came. */
+    /**
+     * Returns the executor for a request. A leader's AppendEntries requests share one executor,
+     * which preserves their order.
+     */
     private Executor executorOf(Message request) {
         if (!(request instanceof AppendEntriesRequest append)) {
             return workers;
@@ -112,13 +118,16 @@ final class Requests {
         return executor == null ? workers : executor;
     }
 
-    @SuppressWarnings("unchecked") // found by the class of the request
+    @SuppressWarnings("unchecked") // The processor was selected by the request's class.
     private static <T> void handle(RpcProcessor<T> processor, RpcContext context, Message request) {
         processor.handleRequest(context, (T) request);
     }
 
-    private static ErrorResponse refusal(RaftError error, String why) {
-        return ErrorResponse.newBuilder().setErrorCode(error.getNumber()).setErrorMsg(why).build();
+    private static ErrorResponse refusal(RaftError error, String reason) {
+        return ErrorResponse.newBuilder()
+                .setErrorCode(error.getNumber())
+                .setErrorMsg(reason)
+                .build();
     }
 
     void disconnected(NodeId peer) {

@@ -26,27 +26,27 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Builds the response bodies about routes as standard JSON. Thread-safe; does not block. */
-final class RouteAnswers {
+final class RouteResponses {
     private static final int READ_WRITE = QueueData.PERM_READ | QueueData.PERM_WRITE;
 
-    /** What clients are told of a topic's permissions. */
-    private static final int TOLD = READ_WRITE | QueueData.PERM_INHERIT;
+    /** The mask of the topic permission bits that are sent to clients. */
+    private static final int CLIENT_PERMISSIONS = READ_WRITE | QueueData.PERM_INHERIT;
 
     private final RouteTable table;
     private final KvConfig config;
     private final WritePermissions permissions = new WritePermissions();
 
-    RouteAnswers(RouteTable table, KvConfig config) {
+    RouteResponses(RouteTable table, KvConfig config) {
         this.table = table;
         this.config = config;
     }
 
     /**
-     * A {@code TopicRouteData}. Of a topic that is local first, groups of other zones can only be
-     * read as long as one of the client's zone can be written to.
+     * Returns an encoded {@code TopicRouteData}. For a local-first topic, groups in other zones are
+     * read-only while a group in the client's zone is writable.
      *
-     * @param zone of the client, {@linkplain ClientZones#canonical canonical}
-     * @throws WireException ({@code TOPIC_NOT_EXIST}) when no broker that clients can reach has it
+     * @param zone the client's {@linkplain ClientZones#canonical canonical} zone
+     * @throws WireException ({@code TOPIC_NOT_EXIST}) if no reachable broker has the topic
      */
     byte[] route(String topic, String zone) {
         NavigableMap<GroupName, GroupRoute> groups = table.groups();
@@ -92,7 +92,7 @@ final class RouteAnswers {
                         .filter(
                                 group ->
                                         group.group().value().equals(name)
-                                                || group.spokesman().cluster().equals(name))
+                                                || group.representative().cluster().equals(name))
                         .toList();
         if (named.isEmpty()) {
             return route(name, zone);
@@ -102,16 +102,16 @@ final class RouteAnswers {
         TopicRoute route =
                 new TopicRoute(name, 1, 1, QueueData.PERM_INHERIT | QueueData.PERM_WRITE, 0);
         return new TopicRouteData(
-                        named.stream().map(RouteAnswers::broker).toList(),
+                        named.stream().map(RouteResponses::broker).toList(),
                         named.stream().map(group -> queues(group, route, isWritable)).toList(),
                         null)
                 .encode();
     }
 
     /**
-     * A RocketMQ producer requests the template route once for each new topic. If that route has no
-     * writable queue, the producer keeps it and can never create the topic. After an error, it
-     * requests the route again.
+     * Fails if the template topic for automatic creation has no writable queue. A RocketMQ producer
+     * requests that route once for each new topic. If the route has no writable queue, the producer
+     * caches it and can never create the topic. After an error, it requests the route again.
      */
     private void checkTemplateIsWritable() {
         NavigableMap<GroupName, GroupRoute> groups = table.groups();
@@ -127,10 +127,10 @@ final class RouteAnswers {
     }
 
     /**
-     * Lets producers no longer have a group's queues, or have them again.
+     * Removes or restores the write permission of a group's queues in all routes.
      *
-     * @return how many topics the group has
-     * @throws WireException when there is no such group
+     * @return the number of topics in the group
+     * @throws WireException if there is no such group
      */
     int setWritable(String groupName, boolean isWritable) {
         GroupName group =
@@ -153,19 +153,21 @@ final class RouteAnswers {
                         .count();
     }
 
-    /** A {@code ClusterInfo}. */
+    /** Returns an encoded {@code ClusterInfo} of the live groups. */
     byte[] clusters() {
-        return new ClusterInfo(liveGroups().stream().map(RouteAnswers::broker).toList()).encode();
+        return new ClusterInfo(liveGroups().stream().map(RouteResponses::broker).toList()).encode();
     }
 
-    /** A {@code TopicList} of all topics. */
+    /** Returns an encoded {@code TopicList} of all topics. */
     byte[] topics() {
         return NameList.topics(table.topics().keySet());
     }
 
-    /** A {@code TopicList} of the topics that some group of the cluster has. */
+    /**
+     * Returns an encoded {@code TopicList} of the topics that exist in any group of the cluster.
+     */
     byte[] topicsOfCluster(String cluster) {
-        Predicate<GroupRoute> inCluster = group -> group.spokesman().cluster().equals(cluster);
+        Predicate<GroupRoute> inCluster = group -> group.representative().cluster().equals(cluster);
         List<GroupName> members =
                 liveGroups().stream().filter(inCluster).map(GroupRoute::group).toList();
         List<String> topics = new ArrayList<>();
@@ -179,11 +181,14 @@ final class RouteAnswers {
         return NameList.topics(topics);
     }
 
-    /** A {@code TopicList} of names that no user should take: clusters, groups, system topics. */
+    /**
+     * Returns an encoded {@code TopicList} of the reserved names: clusters, groups and system
+     * topics.
+     */
     byte[] systemTopics() {
         NavigableSet<String> names = new TreeSet<>();
         for (GroupRoute group : liveGroups()) {
-            names.add(group.spokesman().cluster());
+            names.add(group.representative().cluster());
             names.add(group.group().value());
         }
         table.topics().keySet().stream().filter(TopicNames::isSystem).forEach(names::add);
@@ -191,13 +196,14 @@ final class RouteAnswers {
     }
 
     /**
-     * A {@code GetBrokerMemberGroupResponseBody}; without addresses when there is no such group.
+     * Returns an encoded {@code GetBrokerMemberGroupResponseBody}, which has no addresses if the
+     * group does not exist.
      */
     byte[] members(String cluster, String groupName) {
         Map<Long, String> addresses = Map.of();
         for (GroupRoute group : liveGroups()) {
             if (group.group().value().equals(groupName)
-                    && group.spokesman().cluster().equals(cluster)) {
+                    && group.representative().cluster().equals(cluster)) {
                 addresses = group.addresses();
             }
         }
@@ -240,13 +246,13 @@ final class RouteAnswers {
                             + "' is not known to this name server. 'waystation cluster check'"
                             + " shows the cause");
         }
-        String why =
+        String reason =
                 table.allQueues(topic).isEmpty()
                         ? "is not known to this name server: not created yet, or no broker that"
                                 + " has it has registered"
                         : "is known, but no broker that has it is running";
         return new WireException(
-                ResponseCode.TOPIC_NOT_EXIST, "No route: topic '" + topic + "' " + why);
+                ResponseCode.TOPIC_NOT_EXIST, "No route: topic '" + topic + "' " + reason);
     }
 
     private List<GroupRoute> liveGroups() {
@@ -254,9 +260,9 @@ final class RouteAnswers {
     }
 
     private static BrokerData broker(GroupRoute group) {
-        BrokerRoute spokesman = group.spokesman();
+        BrokerRoute representative = group.representative();
         return new BrokerData(
-                spokesman.cluster(), group.group().value(), group.addresses(), group.zone());
+                representative.cluster(), group.group().value(), group.addresses(), group.zone());
     }
 
     private QueueData queues(GroupRoute group, TopicRoute topic, boolean isOffered) {
@@ -270,7 +276,7 @@ final class RouteAnswers {
     }
 
     private int permissions(GroupRoute group, TopicRoute topic) {
-        int all = topic.permissions() & TOLD;
+        int all = topic.permissions() & CLIENT_PERMISSIONS;
         return permissions.isWiped(group.group().value()) || table.isWithheld(group.group())
                 ? all & ~QueueData.PERM_WRITE
                 : all;

@@ -28,28 +28,31 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A group whose members live in this process: real stores, a network in memory. */
-final class Members implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private final Path folder;
+/** An in-process Raft group with real stores and an in-memory network. */
+final class RaftGroupCluster implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private final Path directory;
     private final RaftTimes times;
     private final MemoryNetwork network = new MemoryNetwork();
     private final List<NodeId> voters;
     private final Map<NodeId, Member> open = new TreeMap<>();
 
-    record Member(NodeId id, ListMachine machine, RaftGroup group) {}
+    record Member(NodeId id, RecordingStateMachine machine, RaftGroup group) {}
 
-    Members(Path folder, int count, RaftTimes times) {
-        this.folder = folder;
+    RaftGroupCluster(Path directory, int count, RaftTimes times) {
+        this.directory = directory;
         this.times = times;
         this.voters = IntStream.rangeClosed(1, count).mapToObj(i -> new NodeId("n" + i)).toList();
         voters.forEach(network::transport);
         voters.forEach(this::open);
     }
 
-    /** SOFAJRaft allows one member of a name in a process, and tests run concurrently. */
-    static String groupName(Path folder) {
-        return "test-" + Integer.toHexString(folder.hashCode());
+    /**
+     * Returns a unique group name, because SOFAJRaft allows only one member of a given name per
+     * process and tests run concurrently.
+     */
+    static String groupName(Path directory) {
+        return "test-" + Integer.toHexString(directory.hashCode());
     }
 
     MemoryNetwork network() {
@@ -64,16 +67,16 @@ final class Members implements AutoCloseable {
         return open(id, times);
     }
 
-    Member open(NodeId id, RaftTimes itsTimes) {
-        ListMachine machine = new ListMachine();
+    Member open(NodeId id, RaftTimes memberTimes) {
+        RecordingStateMachine machine = new RecordingStateMachine();
         SofaRaftGroups groups = new SofaRaftGroups(network.transport(id), SmallStores.PROVIDER);
         RaftGroupOptions options =
                 new RaftGroupOptions(
-                        groupName(folder),
+                        groupName(directory),
                         new RaftMember(id, 0),
                         voters.stream().map(voter -> new RaftMember(voter, 0)).toList(),
-                        folder.resolve(id.value()),
-                        itsTimes);
+                        directory.resolve(id.value()),
+                        memberTimes);
         Member member = new Member(id, machine, groups.open(options, machine));
         open.put(id, member);
         return member;
@@ -86,9 +89,9 @@ final class Members implements AutoCloseable {
         }
     }
 
-    /** Takes a closed member's files away. */
+    /** Deletes the files of a closed member. */
     void wipe(NodeId id) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(id.value()))) {
+        try (Stream<Path> files = Files.walk(directory.resolve(id.value()))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -97,10 +100,10 @@ final class Members implements AutoCloseable {
 
     /** Copies a directory of this group, such as a closed member's. */
     void copy(String from, String to) throws IOException {
-        Path source = folder.resolve(from);
+        Path source = directory.resolve(from);
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.toList()) {
-                Files.copy(file, folder.resolve(to).resolve(source.relativize(file)));
+                Files.copy(file, directory.resolve(to).resolve(source.relativize(file)));
             }
         }
     }
@@ -109,7 +112,7 @@ final class Members implements AutoCloseable {
         return new ArrayList<>(open.values());
     }
 
-    /** A member that leads, when there is one. */
+    /** Waits for a leader and returns it. */
     Member leader() {
         await(() -> all().stream().anyMatch(it -> it.group().isLeader()), () -> "a leader");
         return all().stream()
@@ -118,8 +121,11 @@ final class Members implements AutoCloseable {
                 .orElseGet(this::leader);
     }
 
-    /** Who leads when the old leader is cut off, which takes it a while to see. */
-    NodeId leaderBut(NodeId old) {
+    /**
+     * Waits for a leader other than the given one. A partitioned leader takes some time to step
+     * down.
+     */
+    NodeId leaderOtherThan(NodeId old) {
         Supplier<Optional<NodeId>> next =
                 () ->
                         all().stream()
@@ -130,9 +136,12 @@ final class Members implements AutoCloseable {
         return next.get().orElseThrow();
     }
 
-    /** Commits a command, whoever leads; it may be there twice when a leader was lost. */
+    /**
+     * Commits a command, retrying on the current leader. It may be applied twice after a leader
+     * change.
+     */
     void commit(String command) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (tryCommit(leader(), command) != null) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("not committed: " + command);
@@ -140,25 +149,25 @@ final class Members implements AutoCloseable {
         }
     }
 
-    /** The failure, or null. */
+    /** Proposes a command and waits for the outcome. Returns the failure, or null on success. */
     static @Nullable WaystationException tryCommit(Member leader, String command) {
-        CompletableFuture<@Nullable WaystationException> end = new CompletableFuture<>();
+        CompletableFuture<@Nullable WaystationException> outcome = new CompletableFuture<>();
         leader.group()
                 .propose(
                         ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8)),
-                        (index, failure) -> end.complete(failure));
+                        (index, failure) -> outcome.complete(failure));
         try {
-            return end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return outcome.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException failed) {
             throw new AssertionError(failed);
         }
     }
 
-    static void await(BooleanSupplier condition, Supplier<String> what) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    static void await(BooleanSupplier condition, Supplier<String> description) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("in vain: " + what.get());
+                throw new AssertionError("Timed out waiting for:" + description.get());
             }
             LockSupport.parkNanos(2_000_000);
         }

@@ -20,16 +20,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What the brokers of this node have published: the entries that this node owns and tells the other
- * name servers. Thread-safe; does not block.
+ * The routes that this node's brokers have published. This node owns these entries and sends them
+ * to the other name servers. Thread-safe; does not block.
  */
-final class OwnRoutes {
+final class LocalRoutes {
     private final NodeId node;
-    private final Map<GroupName, OwnGroup> groups = new HashMap<>();
+    private final Map<GroupName, LocalGroup> groups = new HashMap<>();
     private long sequence;
 
-    /** A group's latest word, as this node has said it. */
-    private static final class OwnGroup {
+    /** The latest state that this node has published for one group. */
+    private static final class LocalGroup {
         private final NavigableMap<String, TopicRoute> topics = new TreeMap<>();
         private final Map<Integer, Long> bucketSequences = new HashMap<>();
         private Term topicsTerm = Term.NONE;
@@ -37,31 +37,34 @@ final class OwnRoutes {
     }
 
     /**
-     * @param firstSequence higher than any that an earlier run of this node has used
+     * Creates an empty set of routes.
+     *
+     * @param firstSequence a number higher than any sequence number that an earlier run of this
+     *     node has used
      */
-    OwnRoutes(NodeId node, long firstSequence) {
+    LocalRoutes(NodeId node, long firstSequence) {
         this.node = node;
         this.sequence = firstSequence;
     }
 
-    /** As {@link RouteRegistry#publish}; so the others. */
+    /** Records a replica, like {@link RouteRegistry#publish}. */
     synchronized void publish(BrokerRoute route) {
         put(route, true);
     }
 
     synchronized void withdraw(GroupName group, NodeId from, Term term) {
-        SharedEntry known = group(group).replica;
-        if (known != null
+        SharedEntry current = group(group).replica;
+        if (current != null
                 && from.equals(node)
-                && known.content() instanceof Replica replica
-                && known.term().compareTo(term) <= 0) {
+                && current.content() instanceof Replica replica
+                && current.term().compareTo(term) <= 0) {
             put(atTerm(replica.route(), term), false);
         }
     }
 
     synchronized void publishTopics(GroupName name, Term term, Collection<TopicRoute> changed) {
-        OwnGroup group = group(name);
-        if (takesPart(group, term)) {
+        LocalGroup group = group(name);
+        if (acceptTerm(group, term)) {
             for (TopicRoute topic : changed) {
                 group.topics.put(topic.topic(), topic);
                 touch(group, topic.topic());
@@ -69,19 +72,21 @@ final class OwnRoutes {
         }
     }
 
-    synchronized void withdrawTopics(GroupName name, Term term, Collection<String> gone) {
-        OwnGroup group = group(name);
-        if (takesPart(group, term)) {
-            for (String topic : gone) {
+    synchronized void withdrawTopics(GroupName name, Term term, Collection<String> removed) {
+        LocalGroup group = group(name);
+        if (acceptTerm(group, term)) {
+            for (String topic : removed) {
                 group.topics.remove(topic);
                 touch(group, topic);
             }
         }
     }
 
-    /** Says once more that the replicas are there. */
-    synchronized void beat() {
-        for (OwnGroup group : groups.values()) {
+    /**
+     * Gives each present replica a new sequence number, so that it is sent again as a heartbeat.
+     */
+    synchronized void heartbeat() {
+        for (LocalGroup group : groups.values()) {
             if (group.replica != null
                     && group.replica.content() instanceof Replica replica
                     && replica.isPresent()) {
@@ -91,8 +96,9 @@ final class OwnRoutes {
     }
 
     /**
-     * The entries that have changed since a sequence number, as they are now; a group's replica
-     * behind its topics, so that who hears of it has heard of them.
+     * Returns the current value of each entry that changed after the given sequence number. A
+     * group's replica follows its topics, so that a receiver has the topics before it sees the
+     * replica.
      */
     synchronized List<SharedEntry> changedSince(long number) {
         List<SharedEntry> changed = new ArrayList<>();
@@ -106,19 +112,19 @@ final class OwnRoutes {
         return changed;
     }
 
-    /** The number of the last change. */
+    /** Returns the sequence number of the last change. */
     synchronized long sequence() {
         return sequence;
     }
 
-    /** Whether a mastership begins with this term, which then publishes all its topics at once. */
+    /** Returns whether the term starts a new mastership, whose first call publishes all topics. */
     synchronized boolean isNewTerm(GroupName name, Term term) {
         return term.compareTo(group(name).topicsTerm) > 0;
     }
 
-    /** Whether this node says that it is the group's master. */
+    /** Returns whether this node has published itself as the group's master. */
     synchronized boolean isMasterOf(GroupName name) {
-        OwnGroup group = groups.get(name);
+        LocalGroup group = groups.get(name);
         return group != null
                 && group.replica != null
                 && group.replica.content() instanceof Replica replica
@@ -126,8 +132,8 @@ final class OwnRoutes {
                 && replica.route().brokerId() == GroupRoute.MASTER_ID;
     }
 
-    private OwnGroup group(GroupName name) {
-        return groups.computeIfAbsent(name, n -> new OwnGroup());
+    private LocalGroup group(GroupName name) {
+        return groups.computeIfAbsent(name, n -> new LocalGroup());
     }
 
     private void put(BrokerRoute route, boolean isPresent) {
@@ -136,10 +142,10 @@ final class OwnRoutes {
     }
 
     /**
-     * Whether a term's word counts. A new mastership says everything anew: what another master has
-     * deleted must not come back.
+     * Returns whether the term is current. A higher term first clears the group's topics: the new
+     * master publishes all of them again, and topics that another master deleted must not reappear.
      */
-    private boolean takesPart(OwnGroup group, Term term) {
+    private boolean acceptTerm(LocalGroup group, Term term) {
         if (term.compareTo(group.topicsTerm) > 0) {
             group.topicsTerm = term;
             group.topics.clear();
@@ -150,11 +156,11 @@ final class OwnRoutes {
         return term.equals(group.topicsTerm);
     }
 
-    private void touch(OwnGroup group, String topic) {
+    private void touch(LocalGroup group, String topic) {
         group.bucketSequences.put(SharedEntry.bucketOf(topic), ++sequence);
     }
 
-    private List<SharedEntry> topicsSince(GroupName name, OwnGroup group, long number) {
+    private List<SharedEntry> topicsSince(GroupName name, LocalGroup group, long number) {
         Map<Integer, List<TopicRoute>> buckets = new HashMap<>();
         group.bucketSequences.forEach(
                 (bucket, changed) -> {

@@ -12,52 +12,52 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Which ends of channels and which connections there are. On the I/O thread. Listeners that are
- * told of a change may make the next one, so loops are over copies.
+ * The registry of open channel endpoints and peer connections. Confined to the I/O thread. A
+ * listener can modify the registry from its callback, so all loops iterate over copies.
  */
-final class Switchboard {
-    private final Map<String, ChannelEnd> ends = new HashMap<>();
+final class ChannelRegistry {
+    private final Map<String, ChannelEndpoint> endpoints = new HashMap<>();
     private final Map<NodeId, Link> links = new HashMap<>();
 
-    /** Ends that are open, but hidden from the peers. */
-    private final Map<String, ChannelEnd> suspended = new HashMap<>();
+    /** The endpoints that are open but hidden from the peers. */
+    private final Map<String, ChannelEndpoint> suspended = new HashMap<>();
 
     private Predicate<String> isSuspended = _ -> false;
 
-    @Nullable ChannelEnd end(String channel) {
-        return ends.get(channel);
+    @Nullable ChannelEndpoint endpoint(String channel) {
+        return endpoints.get(channel);
     }
 
-    Collection<ChannelEnd> ends() {
-        return List.copyOf(ends.values());
+    Collection<ChannelEndpoint> endpoints() {
+        return List.copyOf(endpoints.values());
     }
 
-    void add(ChannelEnd end) {
+    void add(ChannelEndpoint end) {
         if (isSuspended.test(end.name())) {
             suspended.put(end.name(), end);
             return;
         }
-        ends.put(end.name(), end);
+        endpoints.put(end.name(), end);
         List.copyOf(links.values()).forEach(link -> link.opened(end));
     }
 
-    void remove(ChannelEnd end) {
+    void remove(ChannelEndpoint end) {
         suspended.remove(end.name(), end);
-        if (ends.remove(end.name(), end)) {
+        if (endpoints.remove(end.name(), end)) {
             List.copyOf(links.values()).forEach(link -> link.closed(end));
         }
     }
 
-    /** Suspends the ends whose names match, and resumes the others under new numbers. */
+    /** Suspends the endpoints whose names match, and resumes the others under new ids. */
     void suspend(Predicate<String> names, IntSupplier numbers) {
         isSuspended = names;
-        for (ChannelEnd end : ends()) {
-            if (names.test(end.name()) && ends.remove(end.name(), end)) {
+        for (ChannelEndpoint end : endpoints()) {
+            if (names.test(end.name()) && endpoints.remove(end.name(), end)) {
                 suspended.put(end.name(), end);
                 List.copyOf(links.values()).forEach(link -> link.suspended(end));
             }
         }
-        for (ChannelEnd end : List.copyOf(suspended.values())) {
+        for (ChannelEndpoint end : List.copyOf(suspended.values())) {
             if (!names.test(end.name()) && suspended.remove(end.name(), end)) {
                 end.renumber(numbers.getAsInt());
                 add(end);
@@ -77,7 +77,10 @@ final class Switchboard {
         return !links.isEmpty();
     }
 
-    /** A peer that connects anew has given its older connection up. */
+    /**
+     * Adds a connection and closes any older one to the same peer, which the peer has abandoned by
+     * reconnecting.
+     */
     void add(Link link) {
         Link older = links.get(link.peer());
         if (older != null) {

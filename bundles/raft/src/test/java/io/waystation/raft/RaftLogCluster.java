@@ -32,35 +32,38 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Members that share a log: each applies to a real store what it is told is committed. */
-final class LogMembers implements AutoCloseable {
-    private static final StateChanges NOTHING = new StateChanges();
+/**
+ * An in-process group of {@link RaftLog} members. Each applies the committed frames to a real
+ * store.
+ */
+final class RaftLogCluster implements AutoCloseable {
+    private static final StateChanges NO_CHANGES = new StateChanges();
 
-    private final Path folder;
+    private final Path directory;
     private final RaftTimes times;
     private final MemoryNetwork network = new MemoryNetwork();
     private final List<NodeId> voters = Stream.of("n1", "n2", "n3").map(NodeId::new).toList();
     private final Map<NodeId, LogMember> open = new TreeMap<>();
     private final Queue<WaystationException> failures = new ConcurrentLinkedQueue<>();
 
-    LogMembers(Path folder) {
-        this(folder, RaftTimes.DEFAULT);
+    RaftLogCluster(Path directory) {
+        this(directory, RaftTimes.DEFAULT);
     }
 
-    LogMembers(Path folder, RaftTimes times) {
-        this(folder, times, 3);
+    RaftLogCluster(Path directory, RaftTimes times) {
+        this(directory, times, 3);
     }
 
-    private LogMembers(Path folder, RaftTimes times, int there) {
-        this.folder = folder;
+    private RaftLogCluster(Path directory, RaftTimes times, int startedCount) {
+        this.directory = directory;
         this.times = times;
         voters.forEach(network::transport);
-        voters.stream().limit(there).forEach(this::open);
+        voters.stream().limit(startedCount).forEach(this::open);
     }
 
-    /** Of three, of which the others are not there yet. */
-    static LogMembers withOne(Path folder) {
-        return new LogMembers(folder, RaftTimes.DEFAULT, 1);
+    /** Creates a group of three voters and starts only the first. */
+    static RaftLogCluster withOne(Path directory) {
+        return new RaftLogCluster(directory, RaftTimes.DEFAULT, 1);
     }
 
     MemoryNetwork network() {
@@ -71,32 +74,35 @@ final class LogMembers implements AutoCloseable {
         open(id, times);
     }
 
-    void open(NodeId id, RaftTimes itsTimes) {
-        open.put(id, new LogMember(new RaftMember(id, 0), itsTimes));
+    void open(NodeId id, RaftTimes memberTimes) {
+        open.put(id, new LogMember(new RaftMember(id, 0), memberTimes));
     }
 
-    /** One that was not there when the group began. */
+    /** Starts a member that is not one of the group's founders. */
     void join(RaftMember member) {
         open.put(member.node(), new LogMember(member, times));
     }
 
-    /** What has stopped members. */
+    /** Returns the fatal errors that have stopped members. */
     List<WaystationException> failures() {
         return List.copyOf(failures);
     }
 
-    /** Has whoever leads change the members, until they are as wanted. */
-    RaftMembers change(UnaryOperator<RaftMembers> step, Predicate<RaftMembers> isWanted) {
+    /**
+     * Applies a membership change on the current leader repeatedly, until the membership satisfies
+     * the predicate.
+     */
+    RaftMembers change(UnaryOperator<RaftMembers> step, Predicate<RaftMembers> isDesired) {
         AtomicReference<@Nullable RaftMembers> last = new AtomicReference<>();
         await(
                 () -> {
                     LogMember leader = leader();
                     RaftMembers now = leader.members();
                     last.set(now);
-                    if (now != null && !isWanted.test(now)) {
+                    if (now != null && !isDesired.test(now)) {
                         leader.change(step.apply(now));
                     }
-                    return now != null && isWanted.test(now);
+                    return now != null && isDesired.test(now);
                 });
         return Objects.requireNonNull(last.get());
     }
@@ -121,7 +127,7 @@ final class LogMembers implements AutoCloseable {
         return all().stream().filter(it -> it.term() > 0).findFirst().orElseGet(this::leader);
     }
 
-    /** Returns when some leader has applied it. */
+    /** Writes a record, retrying until a leader has applied it. */
     void write(String text) {
         await(() -> tryWrite(leader(), text));
     }
@@ -130,15 +136,15 @@ final class LogMembers implements AutoCloseable {
         long term = leader.term();
         try {
             leader.propose(text, term);
-        } catch (WaystationException notTaken) {
+        } catch (WaystationException rejected) {
             return false;
         }
-        await(() -> leader.seen().contains(text) || leader.term() != term);
-        return leader.seen().contains(text);
+        await(() -> leader.applied().contains(text) || leader.term() != term);
+        return leader.applied().contains(text);
     }
 
     static void await(BooleanSupplier condition) {
-        Members.await(condition, () -> "what the test waits for");
+        RaftGroupCluster.await(condition, () -> "the test's condition");
     }
 
     @Override
@@ -147,15 +153,15 @@ final class LogMembers implements AutoCloseable {
         network.close();
     }
 
-    /** A member that is held up where it must not be. */
-    static final class Held {
+    /** A gate that blocks a member in its commit callback, to simulate a stall. */
+    static final class Stall {
         private final CountDownLatch released = new CountDownLatch(1);
-        private volatile boolean isWanted;
-        private volatile boolean isHeld;
+        private volatile boolean isArmed;
+        private volatile boolean isStalled;
 
         private void pass() {
-            if (isWanted) {
-                isHeld = true;
+            if (isArmed) {
+                isStalled = true;
                 try {
                     released.await();
                 } catch (InterruptedException e) {
@@ -164,50 +170,53 @@ final class LogMembers implements AutoCloseable {
             }
         }
 
-        boolean isHeld() {
-            return isHeld;
+        boolean isStalled() {
+            return isStalled;
         }
 
         void release() {
-            isWanted = false;
+            isArmed = false;
             released.countDown();
         }
     }
 
-    /** One member, with what it has applied in this life, and what it kept of those before. */
+    /**
+     * One member, which records the texts that it has applied, including those that its store kept
+     * from earlier runs.
+     */
     final class LogMember implements RaftLogListener, AutoCloseable {
         private final NodeId id;
         private final GroupStore store;
         private final RaftLog raft;
-        private final List<String> seen = new ArrayList<>();
+        private final List<String> applied = new ArrayList<>();
         private final BatchBuilder builder = new BatchBuilder(4096);
-        private final Held held = new Held();
+        private final Stall stall = new Stall();
         private final AtomicInteger resumptions = new AtomicInteger();
         private final AtomicInteger stops = new AtomicInteger();
         private volatile boolean isUpToDate = true;
         private volatile boolean hasFollowed;
-        private volatile boolean isBehind;
+        private volatile boolean needsRebuild;
         private volatile long term;
         private long lastTerm;
 
-        LogMember(RaftMember self, RaftTimes itsTimes) {
+        LogMember(RaftMember self, RaftTimes memberTimes) {
             this.id = self.node();
-            this.store = SmallStores.open(folder.resolve(id.value()));
+            this.store = SmallStores.open(directory.resolve(id.value()));
             long first = store.log().bounds().firstIndex();
             for (long index = first; index <= store.appliedIndex(); index++) {
-                see(index);
+                readAndRecord(index);
             }
             this.raft =
                     new SofaRaftGroups(network.transport(id), SmallStores.PROVIDER)
                             .open(
                                     new RaftLogOptions(
-                                            Members.groupName(folder),
+                                            RaftGroupCluster.groupName(directory),
                                             self,
                                             voters,
                                             Term.NONE,
                                             0,
                                             store.log(),
-                                            itsTimes),
+                                            memberTimes),
                                     this);
         }
 
@@ -223,11 +232,11 @@ final class LogMembers implements AutoCloseable {
             return term;
         }
 
-        synchronized List<String> seen() {
-            return List.copyOf(seen);
+        synchronized List<String> applied() {
+            return List.copyOf(applied);
         }
 
-        boolean hasAppendedBehind(long index) {
+        boolean hasAppendedAfter(long index) {
             return store.log().bounds().lastIndex() > index;
         }
 
@@ -235,7 +244,9 @@ final class LogMembers implements AutoCloseable {
             return store.log().bounds().firstIndex() <= index;
         }
 
-        /** Lets go of all that it has applied; the store does so part by part. */
+        /**
+         * Trims everything that this member has applied. The store deletes only complete segments.
+         */
         synchronized void trim() {
             store.trim(store.log().bounds().endPosition());
         }
@@ -254,10 +265,13 @@ final class LogMembers implements AutoCloseable {
             }
         }
 
-        /** It appends no more, though it lives, from the next commit that it is told of. */
-        Held hold() {
-            held.isWanted = true;
-            return held;
+        /**
+         * Stalls this member at its next commit callback, so that it stays connected but appends
+         * nothing.
+         */
+        Stall stall() {
+            stall.isArmed = true;
+            return stall;
         }
 
         boolean handOver(@Nullable NodeId to) {
@@ -268,38 +282,38 @@ final class LogMembers implements AutoCloseable {
             return raft.members();
         }
 
-        Set<NodeId> holdingAll() {
-            return raft.holding(store.log().bounds().lastIndex());
+        Set<NodeId> caughtUpVoters() {
+            return raft.replicatedTo(store.log().bounds().lastIndex());
         }
 
         void change(RaftMembers members) {
-            raft.change(members);
+            raft.changeMembers(members);
         }
 
-        /** How often it went on to lead in a term. */
+        /** Returns how often this member resumed leadership in the same term. */
         int resumptions() {
             return resumptions.get();
         }
 
-        /** How often it ceased to. */
+        /** Returns how often this member stopped being the leader. */
         int stops() {
             return stops.get();
         }
 
         @Override
         public void committed(long index) {
-            held.pass();
+            stall.pass();
             apply(index);
         }
 
         private synchronized void apply(long index) {
             while (store.appliedIndex() < index) {
                 long next = store.appliedIndex() + 1;
-                store.apply(next, see(next), NOTHING);
+                store.apply(next, readAndRecord(next), NO_CHANGES);
             }
         }
 
-        private synchronized @Nullable BatchRecord see(long index) {
+        private synchronized @Nullable BatchRecord readAndRecord(long index) {
             LogFrame frame = store.log().read(index);
             if (frame == null) {
                 throw new IllegalStateException("frame " + index + " is not in the log");
@@ -310,7 +324,7 @@ final class LogMembers implements AutoCloseable {
             BatchRecord record = BatchRecord.of(frame.payload());
             BatchRecord.Entries entries = record.entries();
             while (entries.next()) {
-                seen.add(StandardCharsets.UTF_8.decode(entries.body()).toString());
+                applied.add(StandardCharsets.UTF_8.decode(entries.body()).toString());
             }
             return record;
         }
@@ -330,9 +344,9 @@ final class LogMembers implements AutoCloseable {
             stops.incrementAndGet();
         }
 
-        /** Whether it has taken up what it was told. */
-        void setUpToDate(boolean is) {
-            isUpToDate = is;
+        /** Sets the result of {@link #isUpToDate()}. */
+        void setUpToDate(boolean value) {
+            isUpToDate = value;
         }
 
         @Override
@@ -351,18 +365,18 @@ final class LogMembers implements AutoCloseable {
         }
 
         @Override
-        public void behind(NodeId leader) {
-            isBehind = true;
+        public void rebuildRequired(NodeId leader) {
+            needsRebuild = true;
         }
 
-        /** Whether it was told that no leader has what it lacks. */
-        boolean isBehind() {
-            return isBehind;
+        /** Returns whether this member was notified that it must be rebuilt. */
+        boolean needsRebuild() {
+            return needsRebuild;
         }
 
         @Override
-        public void cutting(long lastIndexKept) {
-            throw new AssertionError("a log of nobody else");
+        public void beforeTruncate(long lastIndexKept) {
+            throw new AssertionError("unexpected truncation: this log has no inherited frames");
         }
 
         @Override
@@ -372,7 +386,7 @@ final class LogMembers implements AutoCloseable {
 
         @Override
         public void close() {
-            held.release();
+            stall.release();
             raft.close();
             store.close();
         }

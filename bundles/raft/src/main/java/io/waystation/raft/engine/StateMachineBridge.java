@@ -30,11 +30,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Calls the user's state machine as SOFAJRaft calls this one: on one thread. What others ask is
- * kept in volatile fields.
+ * Adapts a {@link RaftStateMachine} to SOFAJRaft, which calls it on one thread. The leadership
+ * state is volatile, because other threads read it.
  */
-final class Machine extends StateMachineAdapter {
-    private static final Logger log = LoggerFactory.getLogger(Machine.class);
+final class StateMachineBridge extends StateMachineAdapter {
+    private static final Logger log = LoggerFactory.getLogger(StateMachineBridge.class);
 
     private final String group;
     private final NodeId self;
@@ -43,7 +43,7 @@ final class Machine extends StateMachineAdapter {
     private volatile boolean isLeading;
     private volatile @Nullable NodeId leader;
 
-    Machine(String group, NodeId self, RaftStateMachine machine, StoreFrames frames) {
+    StateMachineBridge(String group, NodeId self, RaftStateMachine machine, StoreFrames frames) {
         this.group = group;
         this.self = self;
         this.machine = machine;
@@ -79,7 +79,7 @@ final class Machine extends StateMachineAdapter {
         frames.committed(last);
     }
 
-    /** A change of members appends some without a command. */
+    /** Applies a command, skipping the empty entries that a membership change appends. */
     private void apply(long index, ByteBuffer command) {
         if (command.hasRemaining()) {
             machine.apply(index, command);
@@ -114,11 +114,11 @@ final class Machine extends StateMachineAdapter {
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        Path folder = Path.of(writer.getPath());
+        Path directory = Path.of(writer.getPath());
         try {
-            List<Path> before = files(folder);
-            machine.saveSnapshot(folder);
-            for (Path file : files(folder)) {
+            List<Path> before = files(directory);
+            machine.saveSnapshot(directory);
+            for (Path file : files(directory)) {
                 if (!before.contains(file)) {
                     DurableFiles.fsync(file);
                     writer.addFile(file.getFileName().toString());
@@ -131,8 +131,8 @@ final class Machine extends StateMachineAdapter {
         }
     }
 
-    private static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.toList();
         }
     }

@@ -13,9 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Notes what comes on a channel, as text: "+n2", "n2: hello", "-n2". */
-final class Heard implements ChannelListener {
-    static final long WAIT_S = 180;
+/**
+ * Records the events of a channel as text: "+n2" for a connect, "n2: hello" for a message and "-n2"
+ * for a disconnect.
+ */
+final class RecordingListener implements ChannelListener {
+    static final long TIMEOUT_S = 180;
 
     private final List<String> lines = new ArrayList<>();
 
@@ -42,19 +45,22 @@ final class Heard implements ChannelListener {
         return List.copyOf(lines);
     }
 
-    /** Waits for these lines, and fails on others. */
+    /** Waits for exactly the given events, and fails if others were recorded. */
     void await(String... expected) {
         List<String> seen = await(lines -> lines.size() >= expected.length);
         assertEquals(List.of(expected), seen);
     }
 
-    /** Looks now and then: to be woken by each of thousands of lines would hold them up. */
+    /**
+     * Waits until the recorded events satisfy a condition. It polls, because a wake-up for each of
+     * thousands of events would slow their delivery.
+     */
     List<String> await(Predicate<List<String>> condition) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
         List<String> seen = lines();
         while (!condition.test(seen)) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("not heard in time; heard: " + seen);
+                throw new AssertionError("Timed out; recorded events:" + seen);
             }
             LockSupport.parkNanos(2_000_000);
             seen = lines();

@@ -13,21 +13,24 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** This node's end of a channel. */
-final class ChannelEnd implements NodeChannel {
+/** This node's endpoint of a named channel. */
+final class ChannelEndpoint implements NodeChannel {
     private static final Logger LOG = LoggerFactory.getLogger(NodeChannel.class);
 
     private final String name;
     private int number;
     private final ChannelListener listener;
-    private final Consumer<ChannelEnd> closer;
+    private final Consumer<ChannelEndpoint> closer;
     private final Map<NodeId, Route> routes = new ConcurrentHashMap<>();
 
     /**
-     * @param number tells it from all others that this node has opened
-     * @param closer is told to close this
+     * Creates an endpoint.
+     *
+     * @param number an id that is unique among all endpoints that this node has opened
+     * @param closer called to close this endpoint
      */
-    ChannelEnd(String name, int number, ChannelListener listener, Consumer<ChannelEnd> closer) {
+    ChannelEndpoint(
+            String name, int number, ChannelListener listener, Consumer<ChannelEndpoint> closer) {
         this.name = name;
         this.number = number;
         this.listener = listener;
@@ -42,7 +45,10 @@ final class ChannelEnd implements NodeChannel {
         return number;
     }
 
-    /** Makes messages that peers sent before a suspension undeliverable. On the I/O thread. */
+    /**
+     * Assigns a new id, so that messages sent before a suspension are not delivered. Must be called
+     * on the I/O thread.
+     */
     void renumber(int next) {
         number = next;
     }
@@ -68,7 +74,7 @@ final class ChannelEnd implements NodeChannel {
         closer.accept(this);
     }
 
-    // --- from here on the I/O thread
+    // The methods below run on the I/O thread.
 
     void connected(NodeId peer, Route route) {
         routes.put(peer, route);
@@ -84,12 +90,15 @@ final class ChannelEnd implements NodeChannel {
         guard(() -> listener.disconnected(peer));
     }
 
-    /** The listener wants to hear no more. */
-    void forget(NodeId peer) {
+    /** Removes the route to a peer without notifying the listener. */
+    void removeRoute(NodeId peer) {
         routes.remove(peer);
     }
 
-    /** The top of the I/O thread for a listener: nothing it does may harm another channel. */
+    /**
+     * Runs a listener callback and logs any exception, so that one listener cannot disrupt other
+     * channels.
+     */
     private void guard(Runnable call) {
         try {
             call.run();

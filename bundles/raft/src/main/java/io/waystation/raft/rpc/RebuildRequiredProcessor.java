@@ -16,18 +16,21 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * For a member that takes no snapshot, since somebody else owns its log: tells that it would need
- * one. There is no answer, so that the leader asks again when the time for that is over.
+ * Handles snapshot requests on a member whose log has an external owner and which cannot install
+ * snapshots. It notifies the owner that a rebuild is required. It sends no response, so the leader
+ * retries after the request times out.
  */
-final class BehindProcessor extends InstallSnapshotRequestProcessor {
-    private final Consumer<NodeId> whenBehind;
+final class RebuildRequiredProcessor extends InstallSnapshotRequestProcessor {
+    private final Consumer<NodeId> onRebuildRequired;
 
     /**
-     * @param whenBehind called with the leader, on a worker
+     * Creates a processor.
+     *
+     * @param onRebuildRequired called on a worker thread with the leader's id
      */
-    BehindProcessor(Executor workers, Consumer<NodeId> whenBehind) {
+    RebuildRequiredProcessor(Executor workers, Consumer<NodeId> onRebuildRequired) {
         super(workers);
-        this.whenBehind = whenBehind;
+        this.onRebuildRequired = onRebuildRequired;
     }
 
     @Override
@@ -35,7 +38,7 @@ final class BehindProcessor extends InstallSnapshotRequestProcessor {
             RaftServerService member, InstallSnapshotRequest request, RpcRequestClosure done) {
         PeerId leader = ((Node) member).getLeaderId();
         if (leader != null && leader.equals(PeerId.parsePeer(request.getServerId()))) {
-            whenBehind.accept(PeerIds.node(leader));
+            onRebuildRequired.accept(PeerIds.node(leader));
         }
         return null;
     }

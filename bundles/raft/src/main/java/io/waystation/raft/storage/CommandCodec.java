@@ -7,15 +7,17 @@ import io.waystation.spi.log.EntryKind;
 
 import java.nio.ByteBuffer;
 
-/** A command is the only entry of a record. Writing is for one thread at a time. */
-public final class CommandForm implements RecordForm {
+/**
+ * Stores each command as the only entry of a batch record. Only one thread at a time may encode.
+ */
+public final class CommandCodec implements RecordCodec {
     private static final int INITIAL_BYTES = 4 << 10;
     private static final int VERSION = 1;
 
     private final BatchBuilder builder = new BatchBuilder(INITIAL_BYTES);
 
     @Override
-    public ByteBuffer record(ByteBuffer data, long position) {
+    public ByteBuffer encode(ByteBuffer data, long position) {
         builder.begin(position, 0);
         builder.beginEntry(EntryKind.COMMAND, VERSION, data.remaining()).put(data.duplicate());
         builder.endEntry();
@@ -24,7 +26,7 @@ public final class CommandForm implements RecordForm {
     }
 
     @Override
-    public ByteBuffer data(ByteBuffer record) {
+    public ByteBuffer decode(ByteBuffer record) {
         BatchRecord.Entries entries = BatchRecord.of(record).entries();
         Check.that(
                 entries.next() && entries.kind() == EntryKind.COMMAND,

@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Of a node that is alone: no port, no thread, nobody to reach. */
-record AloneTransport(NodeId self, Set<String> open) implements NodeTransport {
+/** The transport of a standalone node. It has no port, no thread and no peers. */
+record StandaloneTransport(NodeId self, Set<String> open) implements NodeTransport {
 
-    AloneTransport(NodeId self) {
+    StandaloneTransport(NodeId self) {
         this(self, ConcurrentHashMap.newKeySet());
     }
 
