@@ -13,8 +13,8 @@ import io.waystation.spi.store.StateChanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies committed frames to state and store, in order; the same for what was just written and for
- * what is read back at the start. For the executor.
+ * Applies committed frames to the state and the store, in log order. Newly written frames and
+ * frames replayed at startup take the same path. Confined to the group's executor.
  */
 final class Applier {
     private final GroupStore store;
@@ -34,7 +34,7 @@ final class Applier {
         return store.appliedIndex();
     }
 
-    /** Behind the last record applied. */
+    /** Returns the end position of the last applied record. */
     long endPosition() {
         return endPosition;
     }
@@ -42,7 +42,7 @@ final class Applier {
     /**
      * Applies the next frame.
      *
-     * @return its record, null when it has none
+     * @return the frame's record, or null if the frame contains no record
      */
     @Nullable BatchRecord applyNext() {
         long index = store.appliedIndex() + 1;
@@ -65,7 +65,8 @@ final class Applier {
         state.apply(record, changes);
         site.apply(record, changes);
         if (state.trimPosition() >= 0) {
-            // Before the record, with which it becomes durable: a crash must not leave one alone.
+            // The trim becomes durable together with the record, so it must be issued first: a
+            // crash must not persist one without the other.
             store.trim(state.trimPosition());
         }
         store.apply(index, record, changes);

@@ -25,41 +25,43 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The replica that a strategy has made on this node, and what it tells, from when the node takes
- * part by that strategy until it leaves it. For the group's executor; {@link #inSync} is for any
- * thread.
+ * The replica that a strategy has opened on this node, together with its event mailbox and its
+ * controller connection. An instance lives from attaching the strategy until detaching it. Confined
+ * to the group's executor, except that {@link #inSync(boolean)} is thread-safe.
  */
 final class AttachedReplica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AttachedReplica.class);
     private static final int REPORTED_DROPS_MAX = 100;
 
-    /** Each sender and reason is logged once. */
+    /**
+     * The senders and reasons of dropped messages, kept so that each combination is logged once.
+     */
     private final Set<String> reportedDrops = new HashSet<>();
 
     private final ReplicationStrategy strategy;
     private final ReplicaContext context;
-    private final DecisionWatch decisions;
+    private final DecisionTracker decisions;
     private final StrategyMailbox mailbox;
     private final Replica replica;
-    private volatile Set<NodeId> closeFollowers;
-    private boolean hasToBeRebuilt;
+    private volatile Set<NodeId> reportedInSync;
+    private boolean needsRebuild;
 
     /**
-     * Opens it, and does not start it.
+     * Opens the replica without starting it.
      *
-     * @param decisions its way to the controller, as the context has it
-     * @param mailbox its listener, as the context has it
+     * @param decisions the controller connection that {@code context} contains
+     * @param mailbox the listener that {@code context} contains
      */
     AttachedReplica(
             ReplicationStrategy strategy,
             ReplicaContext context,
-            DecisionWatch decisions,
+            DecisionTracker decisions,
             StrategyMailbox mailbox) {
         this.strategy = strategy;
         this.context = context;
         this.decisions = decisions;
         this.mailbox = mailbox;
-        this.closeFollowers = Set.of(context.node());
+        this.reportedInSync = Set.of(context.node());
         this.replica = strategy.open(context);
     }
 
@@ -71,13 +73,13 @@ final class AttachedReplica implements AutoCloseable {
         return replica;
     }
 
-    DecisionWatch decisions() {
+    DecisionTracker decisions() {
         return decisions;
     }
 
-    /** Takes what the strategy has told. */
-    void look() {
-        if (mailbox.isDue()) {
+    /** Processes the events that the strategy has queued, if any. */
+    void poll() {
+        if (mailbox.hasPending()) {
             mailbox.drain();
         }
     }
@@ -104,34 +106,41 @@ final class AttachedReplica implements AutoCloseable {
         }
     }
 
-    // --- how far others are
+    // --- replication progress
 
     /**
-     * Replicas that have every committed entry: as the controller has decided, else as a master has
-     * told here.
+     * Returns the replicas that have every committed entry. The controller's latest decision takes
+     * precedence. Without one, a master returns the set that its strategy reported and a slave
+     * returns an empty set.
      */
     Set<NodeId> inSync(boolean isMaster) {
         GroupDecision latest = decisions.latest();
         if (latest != null) {
             return latest.inSync();
         }
-        return isMaster ? closeFollowers : Set.of();
+        return isMaster ? reportedInSync : Set.of();
     }
 
-    /** The strategy tells who follows closely. */
+    /** Records the in-sync set that the strategy has reported. */
     void inSync(Set<NodeId> replicas) {
-        closeFollowers = Set.copyOf(replicas);
+        reportedInSync = Set.copyOf(replicas);
     }
 
-    /** As master: up to which position each replica that follows has told to hold the log. */
+    /**
+     * Returns the log position up to which each follower has confirmed replication. Meaningful only
+     * on the master.
+     */
     Map<NodeId, Long> followers() {
         Map<NodeId, Long> positions = new TreeMap<>();
-        replica.followers().forEach((node, index) -> positions.put(node, endOf(index)));
+        replica.followers().forEach((node, index) -> positions.put(node, positionAfter(index)));
         return positions;
     }
 
-    /** Where the first record behind a frame starts, or will start. */
-    private long endOf(long index) {
+    /**
+     * Returns the position of the first record after the given frame, or the end of the log if
+     * there is none yet.
+     */
+    private long positionAfter(long index) {
         MessageLog log = context.log();
         LogBounds bounds = log.bounds();
         for (long i = Math.max(index + 1, bounds.firstIndex()); i <= bounds.lastIndex(); i++) {
@@ -143,22 +152,28 @@ final class AttachedReplica implements AutoCloseable {
         return bounds.endPosition();
     }
 
-    /** As master: this node, and those that follow and have told to hold the log up to an index. */
+    /**
+     * Returns this node and the followers that have confirmed the log up to the given index.
+     * Meaningful only on the master.
+     */
     Set<NodeId> holders(long index) {
         Set<NodeId> holders = new TreeSet<>(Set.of(context.node()));
         replica.followers()
                 .forEach(
-                        (node, held) -> {
-                            if (held >= index) {
+                        (node, confirmedIndex) -> {
+                            if (confirmedIndex >= index) {
                                 holders.add(node);
                             }
                         });
         return holders;
     }
 
-    // --- its data is replaced
+    // --- rebuild
 
-    /** Whether the group elects its own master and these other replicas are no majority of it. */
+    /**
+     * Returns whether the strategy elects its own master and the given other replicas do not form a
+     * majority without this one.
+     */
     boolean isNeededForQuorum(Set<NodeId> others) {
         Set<NodeId> members = new TreeSet<>(decisions.desiredMembers());
         members.add(context.node());
@@ -166,28 +181,33 @@ final class AttachedReplica implements AutoCloseable {
                 && members.stream().filter(others::contains).count() <= members.size() / 2;
     }
 
-    /** Whether its data has to be replaced by a copy of another node's. */
-    boolean hasToBeRebuilt() {
-        return hasToBeRebuilt;
+    /** Returns whether this replica's data must be replaced by a copy from another node. */
+    boolean needsRebuild() {
+        return needsRebuild;
     }
 
     /**
-     * It has to be, by what its master says.
+     * Quarantines the unapplied log tail and marks this replica as needing a rebuild, as its master
+     * requires.
      *
-     * @return false while there is no room for what this replica alone has
+     * @return false if the quarantine has no space for the tail yet
      */
     boolean beginRebuild(Term term, long appliedIndex) {
-        hasToBeRebuilt = hasToBeRebuilt || keepTail(term, appliedIndex);
-        return hasToBeRebuilt;
+        needsRebuild = needsRebuild || quarantineTail(term, appliedIndex);
+        return needsRebuild;
     }
 
-    /** It can follow again. */
+    /** Clears the rebuild mark, because the replica can take part in replication again. */
     void endRebuild() {
-        hasToBeRebuilt = false;
+        needsRebuild = false;
     }
 
-    /** Whether what was not applied, and may not be anywhere else, is in quarantine. */
-    boolean keepTail(Term term, long appliedIndex) {
+    /**
+     * Copies the unapplied log tail, which may exist on no other replica, to the quarantine.
+     *
+     * @return false if the quarantine cannot accept it now
+     */
+    boolean quarantineTail(Term term, long appliedIndex) {
         try {
             context.ports().quarantine().keep(term, context.log().behind(appliedIndex));
             return true;
@@ -199,7 +219,7 @@ final class AttachedReplica implements AutoCloseable {
         }
     }
 
-    /** Takes no more part, and tells nothing more. */
+    /** Closes the replica and stops delivering its events. */
     @Override
     public void close() {
         mailbox.close();

@@ -22,9 +22,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A master's way into the log: the open batch, which takes entries, and those proposed that are not
- * committed yet, each with who waits for it. A batch is what was queued on the executor while the
- * one before it was written. For the executor.
+ * The master's write path into the log. It holds the open batch, which accepts new entries, and the
+ * proposed batches that are not committed yet, each with its waiting completions. A batch collects
+ * the commands that were queued on the executor while the previous batch was written (group
+ * commit). Confined to the group's executor.
  */
 final class BatchPipeline {
     private static final int BUILDER_BYTES = 256 << 10;
@@ -37,15 +38,15 @@ final class BatchPipeline {
     private static final int UNCOMMITTED_BATCHES_MAX = 1024;
 
     /**
-     * With as many that somebody waits for, a batch smaller than {@link #SMALL_BYTES} waits for one
-     * of them.
+     * Once this many batches await their response, an open batch smaller than {@link #SMALL_BYTES}
+     * is not proposed until one of them completes.
      */
     private static final int SMALL_BATCHES_MAX = 2;
 
     private static final int SMALL_BYTES = 64 << 10;
 
-    /** So long does a batch that nobody waits for stay open for others. */
-    private static final long LEISURE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** How long a batch that no caller waits for stays open to collect more entries. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** How often a batch that waits for a hand-over checks whether that has failed. */
     private static final long HAND_OVER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -53,33 +54,33 @@ final class BatchPipeline {
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final Overlay overlay;
-    private final OpenOffsets offsets;
-    private final Consumer<WaystationException> failure;
+    private final BatchedOffsets offsets;
+    private final Consumer<WaystationException> onFailure;
     private final BooleanSupplier isDiskFull;
     private final BooleanSupplier isHandingOver;
     private final BatchBuilder builder = new BatchBuilder(BUILDER_BYTES);
     private final ArrayDeque<Uncommitted> uncommitted = new ArrayDeque<>();
-    private List<Completion> waiting = new ArrayList<>();
+    private List<Completion> waitingCompletions = new ArrayList<>();
     private @Nullable Replica replica;
     private Term term = Term.NONE;
     private boolean isOpen;
 
-    /** Whether the open batch goes as soon as it may. */
+    /** True if the open batch is to be proposed as soon as possible, without lingering. */
     private boolean isUrgent;
 
-    /** Whether the open batch waits for the throttle of a DR link, or for a hand-over. */
+    /** True if the open batch is delayed by the throttle of a DR link or by a hand-over. */
     private boolean isDelayed;
 
-    /** Whether the log has taken what was proposed last. */
-    private boolean isTaking = true;
+    /** True if the replica accepted the most recent proposal. */
+    private boolean isLastProposalAccepted = true;
 
-    private long number;
+    private long batchNumber;
     private long endPosition;
     private long lastTimeMs;
     private long uncommittedBytes;
 
-    /** Uncommitted batches whose senders wait for an answer. */
-    private int unanswered;
+    /** The number of uncommitted batches whose senders still await a response. */
+    private int awaitingResponse;
 
     private volatile int uncommittedCount;
 
@@ -88,29 +89,32 @@ final class BatchPipeline {
         final long position;
         final int length;
         final long[] queues;
-        List<Completion> waiting;
-        boolean isAnswered;
+        List<Completion> waitingCompletions;
+        boolean isResponded;
 
-        Uncommitted(BatchRecord record, long[] queues, List<Completion> waiting) {
+        Uncommitted(BatchRecord record, long[] queues, List<Completion> waitingCompletions) {
             this.position = record.position();
             this.length = record.length();
             this.queues = queues;
-            this.waiting = waiting;
+            this.waitingCompletions = waitingCompletions;
         }
 
-        /** Answers all who still wait. */
+        /** Completes all remaining completions of this batch. */
         void commit() {
-            for (int i = 0; i < waiting.size(); i++) {
-                waiting.get(i).committed();
+            for (int i = 0; i < waitingCompletions.size(); i++) {
+                waitingCompletions.get(i).committed();
             }
         }
 
-        /** Answers senders; whatever else waits, waits for the commit. */
+        /**
+         * Completes the sends that may be acknowledged before the commit. All other completions
+         * keep waiting for the commit.
+         */
         void acknowledge() {
             List<Completion> others = new ArrayList<>();
-            List<Completion> answered = waiting;
-            waiting = others;
-            for (Completion completion : answered) {
+            List<Completion> all = waitingCompletions;
+            waitingCompletions = others;
+            for (Completion completion : all) {
                 if (completion instanceof SendCommand send && !send.needsCommit()) {
                     completion.committed();
                 } else {
@@ -121,33 +125,35 @@ final class BatchPipeline {
     }
 
     /**
-     * @param failure told when the replica breaks
-     * @param isDiskFull whether want of space is why the replica takes nothing
-     * @param isHandingOver whether the open batch must wait, so that the successor gets the whole
-     *     log
+     * Creates a pipeline that accepts entries after {@link #start}.
+     *
+     * @param onFailure called when the replica fails fatally
+     * @param isDiskFull returns whether a rejected proposal is due to a full disk
+     * @param isHandingOver returns whether the open batch must wait, so that the successor gets the
+     *     whole log
      */
     BatchPipeline(
             SerialExecutor executor,
             NodeClock clock,
             Overlay overlay,
-            OpenOffsets offsets,
-            Consumer<WaystationException> failure,
+            BatchedOffsets offsets,
+            Consumer<WaystationException> onFailure,
             BooleanSupplier isDiskFull,
             BooleanSupplier isHandingOver) {
         this.executor = executor;
         this.clock = clock;
         this.overlay = overlay;
         this.offsets = offsets;
-        this.failure = failure;
+        this.onFailure = onFailure;
         this.isDiskFull = isDiskFull;
         this.isHandingOver = isHandingOver;
     }
 
     /**
-     * Mastership begins.
+     * Starts accepting entries when this node becomes master.
      *
-     * @param position where the log ends
-     * @param timeMs of the last record
+     * @param position the end position of the log
+     * @param timeMs the store time of the last record
      */
     void start(Replica master, Term newTerm, long position, long timeMs) {
         Check.that(uncommitted.isEmpty() && !isOpen, "became master with batches in flight");
@@ -157,55 +163,62 @@ final class BatchPipeline {
         lastTimeMs = timeMs;
     }
 
-    /** Mastership ends: everything that waits is refused; what is proposed stays in doubt. */
+    /**
+     * Stops accepting entries when mastership ends. Completions of the open batch are refused with
+     * the given refusal, and those of proposed batches with {@code IN_DOUBT}.
+     */
     void stop(Refusal refusal) {
         replica = null;
         isOpen = false;
-        List<Completion> doubted = new ArrayList<>();
-        uncommitted.forEach(batch -> doubted.addAll(batch.waiting));
-        List<Completion> refused = waiting;
+        List<Completion> inFlight = new ArrayList<>();
+        uncommitted.forEach(batch -> inFlight.addAll(batch.waitingCompletions));
+        List<Completion> refused = waitingCompletions;
         uncommitted.clear();
         uncommittedCount = 0;
         uncommittedBytes = 0;
-        unanswered = 0;
-        waiting = new ArrayList<>();
+        awaitingResponse = 0;
+        waitingCompletions = new ArrayList<>();
         offsets.clear();
-        Refusal doubt = refusal.inDoubt();
-        doubted.forEach(completion -> completion.refused(doubt));
+        Refusal inDoubt = refusal.inDoubt();
+        inFlight.forEach(completion -> completion.refused(inDoubt));
         refused.forEach(completion -> completion.refused(refusal));
     }
 
-    /** Whether nothing more can be taken before something is committed. */
+    /**
+     * Returns whether the limit on uncommitted bytes or batches is reached, so that new writes must
+     * wait for a commit.
+     */
     boolean isFull() {
         return uncommittedBytes >= UNCOMMITTED_BYTES_MAX
                 || uncommitted.size() >= UNCOMMITTED_BATCHES_MAX;
     }
 
     /**
-     * Sees to it that there is an open batch with room, as far as batches may grow.
+     * Returns the open batch and schedules its proposal. If the given number of bytes would exceed
+     * the batch size limit, the current batch is sealed first and a new one is opened.
      *
-     * @throws WaystationException ({@code RETRY}) when mastership is over
+     * @throws WaystationException ({@code RETRY}) if this node is no longer master
      */
     BatchBuilder open(int bytes) {
         ensureOpen(bytes);
-        hurry();
+        scheduleSeal();
         return builder;
     }
 
     /**
-     * The same for an entry that nobody waits for: it goes with what is written soon after it, and
-     * the end of the process may take it away.
+     * Like {@link #open}, but for an entry that no caller waits for. The batch lingers briefly to
+     * collect later entries, so the entry can be lost if the process ends.
      */
-    BatchBuilder openAtLeisure(int bytes) {
+    BatchBuilder openLingering(int bytes) {
         ensureOpen(bytes);
         if (!isUrgent && builder.entryCount() == 0) {
-            long opened = number;
-            executor.schedule(LEISURE_NS, () -> sealAfterLeisure(opened));
+            long openedBatch = batchNumber;
+            executor.schedule(LINGER_NS, () -> sealAfterLinger(openedBatch));
         }
         return builder;
     }
 
-    private void hurry() {
+    private void scheduleSeal() {
         if (isUrgent || isDelayed) {
             return;
         }
@@ -219,14 +232,14 @@ final class BatchPipeline {
     }
 
     private void delay(long delayNs) {
-        long delayed = number;
+        long delayedBatch = batchNumber;
         isUrgent = false;
         isDelayed = true;
-        executor.schedule(delayNs, () -> endDelay(delayed));
+        executor.schedule(delayNs, () -> endDelay(delayedBatch));
     }
 
-    private void endDelay(long delayed) {
-        if (number == delayed) {
+    private void endDelay(long delayedBatch) {
+        if (batchNumber == delayedBatch) {
             isUrgent = true;
             sealUnlessItMayGrow();
         }
@@ -246,140 +259,150 @@ final class BatchPipeline {
             isOpen = true;
             isUrgent = false;
             isDelayed = false;
-            number++;
+            batchNumber++;
         }
     }
 
-    /** Whether an entry that nobody waits for is likely to get into the log. */
-    boolean isTaking() {
-        return isTaking;
+    /**
+     * Returns whether the replica accepted the most recent proposal. If so, an entry that no caller
+     * waits for is likely to reach the log.
+     */
+    boolean isLastProposalAccepted() {
+        return isLastProposalAccepted;
     }
 
-    /** Takes back the open batch, which something unforeseen has spoilt. */
+    /**
+     * Discards the open batch after an unexpected exception, rolls back its overlay changes and
+     * refuses its completions.
+     */
     void abandon(Refusal refusal) {
         if (!isOpen) {
             return;
         }
         isOpen = false;
         offsets.clear();
-        overlay.undoBatch(endPosition, overlay.keepBatch());
-        List<Completion> refused = waiting;
-        waiting = new ArrayList<>();
+        overlay.undoBatch(endPosition, overlay.finishBatch());
+        List<Completion> refused = waitingCompletions;
+        waitingCompletions = new ArrayList<>();
         refused.forEach(completion -> completion.refused(refusal));
     }
 
-    /** Tells batches apart. */
+    /** Returns the sequence number of the most recently opened batch. */
     long batchNumber() {
-        return number;
+        return batchNumber;
     }
 
-    /** Completes with the open batch. */
+    /** Registers a completion with the open batch. */
     void complete(Completion completion) {
         Check.that(isOpen, "no batch is open");
-        waiting.add(completion);
+        waitingCompletions.add(completion);
     }
 
-    /** Completes when everything decided so far is committed. */
-    void completeLater(Completion completion) {
+    /**
+     * Registers a completion that runs once everything written so far is committed. It runs
+     * immediately if no batch is open or in flight.
+     */
+    void completeAfterCommit(Completion completion) {
         if (isOpen) {
-            waiting.add(completion);
-            hurry();
+            waitingCompletions.add(completion);
+            scheduleSeal();
         } else if (!uncommitted.isEmpty()) {
-            uncommitted.getLast().waiting.add(completion);
+            uncommitted.getLast().waitingCompletions.add(completion);
         } else {
             completion.committed();
         }
     }
 
-    /** Proposes what is open. */
+    /** Closes the open batch, if there is one, and proposes it unless it is empty. */
     void seal() {
         if (!isOpen) {
             return;
         }
         offsets.write(builder, overlay);
         isOpen = false;
-        List<Completion> completions = waiting;
-        waiting = new ArrayList<>(Math.max(8, completions.size()));
+        List<Completion> completions = waitingCompletions;
+        waitingCompletions = new ArrayList<>(Math.max(8, completions.size()));
         if (builder.entryCount() == 0) {
-            overlay.keepBatch();
-            completeBehind(completions);
+            overlay.finishBatch();
+            completeAfterInFlight(completions);
             return;
         }
         propose(builder.finish(), completions);
     }
 
     /**
-     * A record was applied.
+     * Completes the batch of a record that has just been applied.
      *
-     * @param answers runs what answers all who waited for it
-     * @return the queues that it wrote to, when it is ours; else null
+     * @param responseRunner runs the task that completes the batch's waiting commands
+     * @return the queues that the record wrote to, or null if this pipeline did not propose it
      */
-    long @Nullable [] applied(BatchRecord record, Consumer<Runnable> answers) {
+    long @Nullable [] applied(BatchRecord record, Consumer<Runnable> responseRunner) {
         Uncommitted first = uncommitted.peekFirst();
         if (first == null || first.position != record.position()) {
             return null;
         }
         uncommitted.removeFirst();
-        answered(first);
+        markResponded(first);
         uncommittedCount = uncommitted.size();
         uncommittedBytes -= first.length;
-        if (!first.waiting.isEmpty()) {
-            answers.accept(first::commit);
+        if (!first.waitingCompletions.isEmpty()) {
+            responseRunner.accept(first::commit);
         }
         sealUnlessItMayGrow();
         return first.queues;
     }
 
     /**
-     * Senders of records that end at or before a position are answered before the commit.
+     * Acknowledges, before the commit, the sends of all records that end at or before the given
+     * position.
      *
-     * @param answers runs what answers them
+     * @param responseRunner runs the task that completes those sends
      */
-    void acknowledged(long position, Consumer<Runnable> answers) {
+    void acknowledged(long position, Consumer<Runnable> responseRunner) {
         for (Uncommitted batch : uncommitted) {
             if (batch.position + batch.length > position) {
                 break;
             }
-            if (answered(batch)) {
-                answers.accept(batch::acknowledge);
+            if (markResponded(batch)) {
+                responseRunner.accept(batch::acknowledge);
             }
         }
         sealUnlessItMayGrow();
     }
 
     /**
-     * Nobody waits for the answer to a batch's sends any more.
+     * Marks a batch as no longer awaiting the response to its sends.
      *
-     * @return whether somebody did
+     * @return false if the batch was already marked
      */
-    private boolean answered(Uncommitted batch) {
-        boolean isNews = !batch.isAnswered;
-        batch.isAnswered = true;
-        unanswered -= isNews ? 1 : 0;
-        return isNews;
+    private boolean markResponded(Uncommitted batch) {
+        boolean wasAwaiting = !batch.isResponded;
+        batch.isResponded = true;
+        awaitingResponse -= wasAwaiting ? 1 : 0;
+        return wasAwaiting;
     }
 
     /**
-     * Who waits for what is proposed is refused; the batches stay, and are applied if they commit.
-     * What is open waits for none of them.
+     * Refuses the completions of all proposed batches. The batches stay in flight and are applied
+     * if they commit. The open batch is proposed without waiting for them.
      */
-    void doubt(Refusal refusal) {
+    void failInFlight(Refusal refusal) {
         List<Completion> refused = new ArrayList<>();
         for (Uncommitted batch : uncommitted) {
-            answered(batch);
-            refused.addAll(batch.waiting);
-            batch.waiting = new ArrayList<>();
+            markResponded(batch);
+            refused.addAll(batch.waitingCompletions);
+            batch.waitingCompletions = new ArrayList<>();
         }
         refused.forEach(completion -> completion.refused(refusal));
         seal();
     }
 
-    /** How many batches are proposed and not committed; for any thread. */
+    /** Returns the number of batches that are proposed but not committed. Thread-safe. */
     int uncommittedBatches() {
         return uncommittedCount;
     }
 
-    /** Whether nothing is open or under way. */
+    /** Returns whether no batch is open or in flight. */
     boolean isIdle() {
         return !isOpen && uncommitted.isEmpty();
     }
@@ -388,15 +411,15 @@ final class BatchPipeline {
         return builder.length() + offsets.length();
     }
 
-    private void sealAfterLeisure(long opened) {
-        if (number == opened) {
-            hurry();
+    private void sealAfterLinger(long openedBatch) {
+        if (batchNumber == openedBatch) {
+            scheduleSeal();
         }
     }
 
     private void sealUnlessItMayGrow() {
         boolean mayGrow =
-                !isUrgent || (unanswered >= SMALL_BATCHES_MAX && openLength() < SMALL_BYTES);
+                !isUrgent || (awaitingResponse >= SMALL_BATCHES_MAX && openLength() < SMALL_BYTES);
         if (!isOpen || mayGrow) {
             return;
         }
@@ -412,13 +435,13 @@ final class BatchPipeline {
         if (master == null) {
             throw new IllegalStateException("an open batch without a replica");
         }
-        uncommitted.addLast(new Uncommitted(record, overlay.keepBatch(), completions));
+        uncommitted.addLast(new Uncommitted(record, overlay.finishBatch(), completions));
         uncommittedCount = uncommitted.size();
         uncommittedBytes += record.length();
-        unanswered++;
+        awaitingResponse++;
         try {
             master.propose(term, record);
-            isTaking = true;
+            isLastProposalAccepted = true;
             endPosition = record.endPosition();
         } catch (WaystationException e) {
             proposalFailed(record, completions, e);
@@ -434,12 +457,12 @@ final class BatchPipeline {
     private void proposalFailed(
             BatchRecord record, List<Completion> completions, WaystationException cause) {
         if (cause.category() != Category.RETRY) {
-            failure.accept(cause);
+            onFailure.accept(cause);
             return;
         }
-        isTaking = false;
+        isLastProposalAccepted = false;
         Uncommitted last = uncommitted.removeLast();
-        answered(last);
+        markResponded(last);
         uncommittedCount = uncommitted.size();
         uncommittedBytes -= last.length;
         overlay.undoBatch(record.position(), last.queues);
@@ -448,11 +471,11 @@ final class BatchPipeline {
         completions.forEach(completion -> completion.refused(refusal));
     }
 
-    private void completeBehind(List<Completion> completions) {
+    private void completeAfterInFlight(List<Completion> completions) {
         if (uncommitted.isEmpty()) {
             completions.forEach(Completion::committed);
         } else {
-            uncommitted.getLast().waiting.addAll(completions);
+            uncommitted.getLast().waitingCompletions.addAll(completions);
         }
     }
 }

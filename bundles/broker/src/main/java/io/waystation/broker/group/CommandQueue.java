@@ -13,46 +13,46 @@ import java.util.function.Consumer;
  * Queues commands for the group's executor, and refuses them if the queue is full or this replica
  * may not write. Thread-safe, except for {@link #run}.
  */
-final class CommandQueue implements Posts {
+final class CommandQueue implements CommandDispatcher {
     /** Limits the sends that are queued and not yet written. */
-    private static final long WAITING_BYTES_MAX = 64L << 20;
+    private static final long QUEUED_BYTES_MAX = 64L << 20;
 
     private final SerialExecutor executor;
-    private final Participation participation;
+    private final ReplicaLifecycle lifecycle;
     private final SiteGate site;
     private final BatchPipeline pipeline;
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong queuedBytes = new AtomicLong();
 
     CommandQueue(
             SerialExecutor executor,
-            Participation participation,
+            ReplicaLifecycle lifecycle,
             SiteGate site,
             BatchPipeline pipeline) {
         this.executor = executor;
-        this.participation = participation;
+        this.lifecycle = lifecycle;
         this.site = site;
         this.pipeline = pipeline;
     }
 
-    long waitingBytes() {
-        return waitingBytes.get();
+    long queuedBytes() {
+        return queuedBytes.get();
     }
 
     void send(SendCommand command, SendWriter sends) {
         long bytes = command.bytes();
-        if (waitingBytes.addAndGet(bytes) > WAITING_BYTES_MAX) {
-            waitingBytes.addAndGet(-bytes);
+        if (queuedBytes.addAndGet(bytes) > QUEUED_BYTES_MAX) {
+            queuedBytes.addAndGet(-bytes);
             command.refused(busy());
             return;
         }
-        boolean isTaken =
+        boolean isQueued =
                 executor.execute(
                         () -> {
-                            waitingBytes.addAndGet(-bytes);
+                            queuedBytes.addAndGet(-bytes);
                             run(() -> sends.send(command), command::refused);
                         });
-        if (!isTaken) {
-            waitingBytes.addAndGet(-bytes);
+        if (!isQueued) {
+            queuedBytes.addAndGet(-bytes);
             command.refused(busy());
         }
     }
@@ -64,11 +64,11 @@ final class CommandQueue implements Posts {
         }
     }
 
-    /** Runs a command now. Call it on the executor. */
+    /** Runs a command immediately. Must be called on the group's executor. */
     void run(Runnable body, Consumer<Refusal> refused) {
-        participation.look();
-        if (!participation.takesCommands()) {
-            refused.accept(participation.notMaster());
+        lifecycle.poll();
+        if (!lifecycle.acceptsCommands()) {
+            refused.accept(lifecycle.notMaster());
             return;
         }
         if (site.isStandby()) {
@@ -80,7 +80,7 @@ final class CommandQueue implements Posts {
         } catch (WaystationException e) {
             refused.accept(new Refusal(Reason.NOT_MASTER, String.valueOf(e.getMessage())));
             if (e.category() == Category.FATAL) {
-                participation.fail(e);
+                lifecycle.fail(e);
             }
         } catch (RuntimeException e) {
             Refusal refusal =

@@ -1,13 +1,18 @@
 package io.waystation.broker.group;
 
 /**
- * Waits for a command. One of the two is called, once: on the group's executor, or on the caller's
- * thread when the command is refused at once. Must not block and must not throw.
+ * Receives the outcome of a command. Exactly one of the two methods is called, once: on the group's
+ * executor, or on the caller's thread if the command is refused immediately. Implementations must
+ * not block or throw.
  */
 public interface Completion {
 
-    /** What the command wrote is committed and applied. */
+    /**
+     * Called when the command's entries are committed and applied. A send under a strategy that
+     * acknowledges early, and an unordered POP, can complete before the commit.
+     */
     void committed();
 
+    /** Called when the command was not executed or its outcome is unknown. */
     void refused(Refusal refusal);
 }

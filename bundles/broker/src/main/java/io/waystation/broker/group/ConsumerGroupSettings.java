@@ -1,18 +1,18 @@
 package io.waystation.broker.group;
 
 /**
- * A consumer group as the group's log has it; the fields are those that RocketMQ's tools show and
- * set.
+ * The settings of a consumer group, as stored in the log. The fields are those that RocketMQ's
+ * tools show and set.
  *
- * @param isEnabled whether it may consume
- * @param isFromMinEnabled kept and given back
- * @param mayBroadcast whether it may consume in broadcasting mode
- * @param isOrderly kept and given back
- * @param retryQueues queues of its retry topic, 1 to {@link TopicSettings#QUEUES_MAX}
- * @param retriesMax how often a message is tried again before it goes to the dead letters
- * @param notifiesChanges whether members are told of changes in membership
- * @param consumeTimeoutMinutes kept and given back
- * @param systemFlag kept and given back
+ * @param isEnabled whether the group may consume
+ * @param isFromMinEnabled stored and returned to tools, but otherwise unused
+ * @param mayBroadcast whether the group may consume in broadcasting mode
+ * @param isOrderly stored and returned to tools, but otherwise unused
+ * @param retryQueues the number of queues of its retry topic, 1 to {@link TopicSettings#QUEUES_MAX}
+ * @param retriesMax how often a message is retried before it moves to the dead-letter topic
+ * @param notifiesChanges whether members are notified of membership changes
+ * @param consumeTimeoutMinutes stored and returned to tools, but otherwise unused
+ * @param systemFlag stored and returned to tools, but otherwise unused
  */
 public record ConsumerGroupSettings(
         String name,
@@ -26,7 +26,9 @@ public record ConsumerGroupSettings(
         int consumeTimeoutMinutes,
         int systemFlag) {
 
-    /** What a group gets that is made by its first member. */
+    /**
+     * Returns the settings of a consumer group that is created automatically for its first member.
+     */
     public static ConsumerGroupSettings defaults(String name) {
         return new ConsumerGroupSettings(name, true, true, true, false, 1, 16, true, 15, 0);
     }

@@ -8,32 +8,43 @@ import io.waystation.spi.store.StoreStatus;
 import java.util.function.Supplier;
 
 /**
- * Decides whether the disk has room for a write, so that the store itself never runs out of space.
- * New messages stop at the reserve. What consumers need to work off their backlog may use parts of
- * it, and offsets, acknowledgements and trims are never refused here. Polled each second, and
- * sooner when much is written. Used on the group's executor.
+ * Decides whether the disk has space for a write, so that the store itself never runs out of space.
+ * New messages are refused once free space falls below the reserve. Writes that consumers need to
+ * reduce their backlog may use part of the reserve, and offsets, acknowledgements and trims are
+ * never refused here. The disk is polled every second, and sooner under heavy writes. Confined to
+ * the group's executor.
  */
 final class DiskGuard {
     private static final String DISK_FULL = "DISK_FULL";
-    private static final long UNSEEN_BYTES_MIN = 1 << 20;
+    private static final long POLL_BYTES_MIN = 1 << 20;
 
-    /** A message is written twice, to the journal and to LMDB; and others write too. */
-    private static final int UNSEEN_PART = 4;
+    /**
+     * The disk is polled again once this fraction (one in so many) of the space above the reserve
+     * is written. Each message is written twice, to the journal and to LMDB, and other writers
+     * share the disk.
+     */
+    private static final int POLL_DIVISOR = 4;
 
     private final Supplier<DiskUsage> disk;
     private final GroupStore store;
     private final ReplicaAlarms alarms;
     private long freeBytes = Long.MAX_VALUE;
     private long reserveBytes;
-    private long unseenBytesLeft = UNSEEN_BYTES_MIN;
+    private long bytesUntilPoll = POLL_BYTES_MIN;
 
-    /** Kinds of writes, in the order in which they stop. */
+    /** Kinds of writes, in the order in which they are refused as the disk fills up. */
     enum Write {
-        /** A new message leaves the whole reserve. */
+        /** A new message, which must leave the entire reserve free. */
         SEND(1),
-        /** The delivery of a scheduled, retried or committed half message leaves half of it. */
+        /**
+         * The delivery of a scheduled, retried or committed half message, which must leave half of
+         * the reserve free.
+         */
         DELIVERY(2),
-        /** A message that a consumer hands back leaves a quarter. */
+        /**
+         * A message that a consumer sends back for retry or dead-lettering, which must leave a
+         * quarter of the reserve free.
+         */
         SEND_BACK(4);
 
         private final int reserveDivisor;
@@ -54,26 +65,26 @@ final class DiskGuard {
     }
 
     /** Polls the disk. */
-    DiskUsage look() {
-        DiskUsage now = disk.get();
+    DiskUsage poll() {
+        DiskUsage usage = disk.get();
         StoreStatus status = store.status();
-        // What is only in the journal will be written once more.
+        // Data that is only in the journal will be written again to LMDB.
         long unstored = status.appendedPosition() - status.storedPosition();
-        freeBytes = status.isDiskFull() ? -1 : now.usable() - unstored;
-        reserveBytes = now.reserveBytes();
-        unseenBytesLeft = Math.max(UNSEEN_BYTES_MIN, (freeBytes - reserveBytes) / UNSEEN_PART);
+        freeBytes = status.isDiskFull() ? -1 : usage.usable() - unstored;
+        reserveBytes = usage.reserveBytes();
+        bytesUntilPoll = Math.max(POLL_BYTES_MIN, (freeBytes - reserveBytes) / POLL_DIVISOR);
         if (isFull()) {
             alarms.raise(
                     new ReplicaAlarm(
                             DISK_FULL,
                             "",
-                            now.percent(),
+                            usage.percent(),
                             "The disk is almost full; as master this replica refuses sends. Consume"
                                     + " the backlog, add space or shorten retention."));
         } else {
             alarms.clear(DISK_FULL, "");
         }
-        return now;
+        return usage;
     }
 
     /** Returns whether new messages are refused. */
@@ -98,9 +109,9 @@ final class DiskGuard {
 
     /** Accounts for bytes that are about to be written. */
     void account(long bytes) {
-        unseenBytesLeft -= bytes;
-        if (unseenBytesLeft < 0) {
-            look();
+        bytesUntilPoll -= bytes;
+        if (bytesUntilPoll < 0) {
+            poll();
         }
     }
 }

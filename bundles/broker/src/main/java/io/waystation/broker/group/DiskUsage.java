@@ -10,17 +10,18 @@ public record DiskUsage(long total, long usable) {
     private static final long RESERVE_BYTES_MAX = 1L << 30;
     private static final int RESERVE_DIVISOR = 20;
 
-    /** For stores that are not on a disk. */
+    /** The usage reported for stores that are not on a disk. */
     public static final DiskUsage UNLIMITED = new DiskUsage(Long.MAX_VALUE, Long.MAX_VALUE);
 
     /**
-     * Counts as {@code df} does: blocks that the file system reserves are neither used nor free.
+     * Computes the usage as {@code df} does: blocks that the file system reserves count as neither
+     * used nor free.
      */
     public static DiskUsage of(long size, long unallocated, long usable) {
         return new DiskUsage(size - unallocated + usable, usable);
     }
 
-    /** Returns the space that new messages may not take: 5 %, at most 1 GiB. */
+    /** Returns the space that new messages may not use: 5 % of the disk, at most 1 GiB. */
     long reserveBytes() {
         return Math.min(total / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
     }

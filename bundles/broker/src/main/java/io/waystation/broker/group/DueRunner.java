@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Does what is due in a {@link DueWindow}, in rounds: the next round is not begun before what the
- * last one wrote is committed. Costs nothing while nothing is due. For the executor.
+ * Processes the due entries of a {@link DueWindow} in rounds. A round does not start until the
+ * writes of the previous round are committed. The runner writes nothing while no entry is due.
+ * Confined to the group's executor.
  */
 final class DueRunner {
     private static final int ROUND_MAX = 128;
     private static final long ROUND_BYTES_MAX = 1 << 20;
 
     /**
-     * {@link #work} is called as often as this anyway: only what is due before has its own timer.
+     * Interval of the periodic call to {@link #processDue}. A separate timer is set only for an
+     * entry that is due sooner.
      */
     private static final long TICK_MS = 1_000;
 
@@ -33,22 +35,30 @@ final class DueRunner {
     private final Action action;
     private final Runnable wake;
 
-    private boolean isUnderWay;
+    private boolean isRoundInFlight;
     private long armedMs = NOT_ARMED;
 
-    /** What is to be done about one that is due. */
+    /** The operation to run for each due entry. */
     interface Action {
-        /** Nothing can be done: it is passed over while this mastership lasts. */
-        long IMPOSSIBLE = -1;
+        /**
+         * The result for an entry that cannot be processed. The entry is skipped for the rest of
+         * this mastership.
+         */
+        long SKIPPED = -1;
 
         /**
-         * @return bytes that this took, about, or {@link #IMPOSSIBLE}
+         * Processes one due entry.
+         *
+         * @return the approximate number of bytes processed, or {@link #SKIPPED}
          */
-        long run(Due due);
+        long run(DueEntry due);
     }
 
     /**
-     * @param wake leads to {@link #work} when this node is master; may be called at any time
+     * Creates a runner.
+     *
+     * @param wake schedules a call to {@link #processDue} if this node is master; may be called at
+     *     any time
      */
     DueRunner(
             DueWindow window,
@@ -67,31 +77,34 @@ final class DueRunner {
         this.wake = wake;
     }
 
-    /** Mastership begins. */
+    /** Reloads the window and schedules a round when this node becomes master. */
     void start() {
         window.restart();
         wake.run();
     }
 
-    /** Something was applied: looks whether it comes first now. */
-    void look() {
-        if (window.takeIsFirstNew()) {
+    /** Schedules a round if the records just applied added a new earliest entry. */
+    void wakeIfNewEarliest() {
+        if (window.takeHasNewEarliest()) {
             wake.run();
         }
     }
 
-    /** Does what is due; the master's. */
-    void work() {
-        if (isUnderWay || pipeline.isFull()) {
+    /**
+     * Runs one round of due entries, or sets a timer for the next entry. Call it only on the
+     * master.
+     */
+    void processDue() {
+        if (isRoundInFlight || pipeline.isFull()) {
             return;
         }
         long nowMs = clock.wallMs();
-        List<Due> round = new ArrayList<>();
+        List<DueEntry> round = new ArrayList<>();
         long nextMs = NOT_ARMED;
-        Iterator<Due> waiting = window.iterator();
-        while (waiting.hasNext() && nextMs == NOT_ARMED) {
-            Due due = waiting.next();
-            if (overlay.isPendingAhead(due.position())) {
+        Iterator<DueEntry> entries = window.iterator();
+        while (entries.hasNext() && nextMs == NOT_ARMED) {
+            DueEntry due = entries.next();
+            if (overlay.hasUnappliedPending(due.position())) {
                 continue;
             }
             if (due.timeMs() > nowMs || round.size() == ROUND_MAX) {
@@ -107,29 +120,32 @@ final class DueRunner {
         }
     }
 
-    private void run(List<Due> round) {
-        isUnderWay = true;
+    private void run(List<DueEntry> round) {
+        isRoundInFlight = true;
         try {
-            // An open batch may have an earlier time than what is due.
+            // Start a new batch, because the store time of the open one may precede the due time.
             pipeline.seal();
             long bytes = 0;
             for (int i = 0; i < round.size() && bytes < ROUND_BYTES_MAX; i++) {
-                long took = runOrSetAside(round.get(i));
-                if (took == Action.IMPOSSIBLE) {
+                long processed = runOrSetAside(round.get(i));
+                if (processed == Action.SKIPPED) {
                     window.remove(round.get(i));
                 } else {
-                    bytes += took;
+                    bytes += processed;
                 }
             }
         } catch (RuntimeException e) {
-            isUnderWay = false;
+            isRoundInFlight = false;
             throw e;
         }
-        pipeline.completeLater(new RoundEnd());
+        pipeline.completeAfterCommit(new RoundCompletion());
     }
 
-    /** On a failure the engine abandons the round; the next one runs without the cause. */
-    private long runOrSetAside(Due due) {
+    /**
+     * Runs the action for one entry. If the action throws, the engine abandons the round; an entry
+     * that caused the exception is removed so that the next round can succeed.
+     */
+    private long runOrSetAside(DueEntry due) {
         try {
             return action.run(due);
         } catch (RuntimeException e) {
@@ -155,17 +171,17 @@ final class DueRunner {
         wake.run();
     }
 
-    private final class RoundEnd implements Completion {
+    private final class RoundCompletion implements Completion {
         @Override
         public void committed() {
-            isUnderWay = false;
+            isRoundInFlight = false;
             wake.run();
         }
 
         @Override
         public void refused(Refusal refusal) {
-            // Tried again with the next tick, or by the next master.
-            isUnderWay = false;
+            // The next tick or the next master retries the round.
+            isRoundInFlight = false;
         }
     }
 }

@@ -8,78 +8,86 @@ import java.util.Iterator;
 import java.util.TreeSet;
 
 /**
- * The first of what waits, in the order of time; what comes behind it is in the state table alone,
- * however much that is. For the executor.
+ * An in-memory window over the earliest pending messages, ordered by due time. Later messages,
+ * however many, are only in the state table. Confined to the group's executor.
  */
 final class DueWindow {
     private static final int SIZE = 4096;
-    private static final Due START = new Due(0, 0);
+    private static final DueEntry START = new DueEntry(0, 0);
 
-    private final byte letter;
+    private final byte prefix;
     private final StateTable table;
-    private final TreeSet<Due> near = new TreeSet<>();
+    private final TreeSet<DueEntry> loaded = new TreeSet<>();
 
-    private boolean isFirstNew;
-
-    /** From this one on only the table is complete; null: everything is here. */
-    private @Nullable Due horizon = START;
+    private boolean hasNewEarliest;
 
     /**
-     * @param letter of the list in the table
+     * The first entry that is not loaded from the state table, or null if all entries are in
+     * memory.
      */
-    DueWindow(byte letter, StateTable table) {
-        this.letter = letter;
+    private @Nullable DueEntry firstUnloaded = START;
+
+    /**
+     * Creates an empty window that loads its entries on first use.
+     *
+     * @param prefix the key prefix of the entries in the state table
+     */
+    DueWindow(byte prefix, StateTable table) {
+        this.prefix = prefix;
         this.table = table;
     }
 
-    void add(Due due) {
-        if (horizon == null || due.compareTo(horizon) < 0) {
-            near.add(due);
-            isFirstNew |= near.first().equals(due);
-            if (near.size() > 2 * SIZE) {
-                horizon = near.pollLast();
+    void add(DueEntry due) {
+        if (firstUnloaded == null || due.compareTo(firstUnloaded) < 0) {
+            loaded.add(due);
+            hasNewEarliest |= loaded.first().equals(due);
+            if (loaded.size() > 2 * SIZE) {
+                firstUnloaded = loaded.pollLast();
             }
         }
     }
 
-    /** Takes one out that is over, or that nothing can be done about before {@link #restart}. */
-    void remove(Due due) {
-        near.remove(due);
+    /** Removes an entry that has ended, or that must be skipped until the next {@link #restart}. */
+    void remove(DueEntry due) {
+        loaded.remove(due);
     }
 
-    /** Begins again with all that the table has. */
+    /** Clears the window, so that it is reloaded from the start of the state table. */
     void restart() {
-        near.clear();
-        horizon = START;
+        loaded.clear();
+        firstUnloaded = START;
     }
 
-    /** Whether something has come since the last call that is earlier than all the rest. */
-    boolean takeIsFirstNew() {
-        boolean isNew = isFirstNew;
-        isFirstNew = false;
+    /** Returns whether a new earliest entry was added since the last call, and clears that flag. */
+    boolean takeHasNewEarliest() {
+        boolean isNew = hasNewEarliest;
+        hasNewEarliest = false;
         return isNew;
     }
 
-    /** All that is near, earliest first; reads on in the table when nothing is. */
-    Iterator<Due> iterator() {
-        if (near.isEmpty() && horizon != null) {
-            read(horizon);
+    /**
+     * Returns the entries in memory, earliest first. Loads the next entries from the state table if
+     * the window is empty.
+     */
+    Iterator<DueEntry> iterator() {
+        if (loaded.isEmpty() && firstUnloaded != null) {
+            load(firstUnloaded);
         }
-        return near.iterator();
+        return loaded.iterator();
     }
 
-    private void read(Due from) {
-        horizon = null;
+    private void load(DueEntry from) {
+        firstUnloaded = null;
         table.scan(
-                StateKeys.prefix(letter),
-                StateKeys.due(letter, from),
+                StateKeys.prefix(prefix),
+                StateKeys.due(prefix, from),
                 (key, value) -> {
-                    Due due = StateKeys.due(key);
-                    if (near.size() == SIZE) {
-                        horizon = due;
+                    DueEntry due = StateKeys.due(key);
+                    if (loaded.size() == SIZE) {
+                        firstUnloaded = due;
                         return false;
                     }
-                    return near.add(due);
+                    return loaded.add(due);
                 });
     }
 }

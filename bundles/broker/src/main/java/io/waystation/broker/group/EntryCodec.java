@@ -7,36 +7,36 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Layout of the bodies of the broker's own entries; part of the disk format. Settings are kept in
- * the state in the same form.
+ * Encodes and decodes the bodies of the broker's log entries; part of the disk format. Settings
+ * have the same encoding in the state table.
  *
  * <pre>
- * TOPIC           int8 version, int8 flags (1 gone, 2 ordered), int32 number, read queues, write
+ * TOPIC           int8 version, int8 flags (1 deleted, 2 ordered), int32 number, read queues, write
  *                 queues, permissions, system flag, text name
- * CONSUMER_GROUP  int8 version, int8 flags (1 gone, 2 enabled, 4 from min, 8 may broadcast,
+ * CONSUMER_GROUP  int8 version, int8 flags (1 deleted, 2 enabled, 4 from min, 8 may broadcast,
  *                 16 orderly, 32 notifies changes), int32 retry queues, retries max, consume
  *                 timeout, system flag, text name
  * CONSUMER_OFFSETS  once or more: text group, int32 n, n times int64 queue, int64 offset (-1 none)
  * OFFSET_RESET    text group, then once or more: int64 queue, int64 offset (-1 adopted)
- * QUEUE_LOCK      text group, text owner (empty: nobody), int32 n, n times int64 queue
+ * QUEUE_LOCK      text group, text owner (empty: unlocked), int32 n, n times int64 queue
  * TRIM            int64 position
- * STRATEGY        int64 era that ends, int8 whether the next elects itself, text name of the next
+ * STRATEGY        int64 ending epoch, int8 1 if the next strategy is self-electing, text its name
  * POP_...         see {@link PopCodec}
  * TIMER, HALF     see {@link PendingMessage}
  * TIMER_END, HALF_END  int64 due, int64 position of the TIMER or HALF
- * HALF_CHECK      int64 due, int64 position of the HALF, int64 due from now on, int64 checks so far,
+ * HALF_CHECK      int64 due, int64 position of the HALF, int64 new due, int64 checks so far,
  *                 int32 length of the HALF's body
  * text            int16 length, UTF-8
  * </pre>
  */
 final class EntryCodec {
-    /** Of every kind above. */
+    /** The format version of all entry kinds listed in the class comment. */
     static final int VERSION = 1;
 
-    /** What settings take at most besides the name. */
+    /** Maximum encoded length of topic or consumer group settings, excluding the name. */
     static final int SETTINGS_LENGTH_MAX = 64;
 
-    private static final int GONE = 1;
+    private static final int DELETED = 1;
     private static final int ORDERED = 2;
     private static final int ENABLED = 2;
     private static final int FROM_MIN = 4;
@@ -46,20 +46,20 @@ final class EntryCodec {
 
     private EntryCodec() {}
 
-    static void putStrategyEnd(ByteBuffer out, Term era, String next, boolean isSelfElected) {
-        out.putLong(era.value()).put((byte) (isSelfElected ? 1 : 0));
+    static void putBarrier(ByteBuffer out, Term epoch, String next, boolean isSelfElected) {
+        out.putLong(epoch.value()).put((byte) (isSelfElected ? 1 : 0));
         putText(out, next);
     }
 
-    static StrategyEnd strategyEnd(long position, ByteBuffer in) {
-        Term era = new Term(in.getLong());
+    static StrategyBarrier barrier(long position, ByteBuffer in) {
+        Term epoch = new Term(in.getLong());
         boolean isSelfElected = in.get() != 0;
-        return new StrategyEnd(era, position, text(in), isSelfElected);
+        return new StrategyBarrier(epoch, position, text(in), isSelfElected);
     }
 
-    static void putTopic(ByteBuffer out, TopicSettings topic, boolean isGone) {
+    static void putTopic(ByteBuffer out, TopicSettings topic, boolean isDeleted) {
         out.put((byte) VERSION)
-                .put((byte) ((isGone ? GONE : 0) | (topic.isOrdered() ? ORDERED : 0)))
+                .put((byte) ((isDeleted ? DELETED : 0) | (topic.isOrdered() ? ORDERED : 0)))
                 .putInt(topic.number())
                 .putInt(topic.readQueues())
                 .putInt(topic.writeQueues())
@@ -68,7 +68,10 @@ final class EntryCodec {
         putText(out, topic.name());
     }
 
-    /** Reads a topic, gone or not; {@link #isGone} tells which. */
+    /**
+     * Reads the settings of a topic, even a deleted one; {@link #isDeleted} reports whether it is
+     * deleted.
+     */
     static TopicSettings topic(ByteBuffer in) {
         int flags = flags(in, "topic");
         int number = in.getInt();
@@ -86,9 +89,9 @@ final class EntryCodec {
                 (flags & ORDERED) != 0);
     }
 
-    static void putGroup(ByteBuffer out, ConsumerGroupSettings group, boolean isGone) {
+    static void putGroup(ByteBuffer out, ConsumerGroupSettings group, boolean isDeleted) {
         int flags =
-                (isGone ? GONE : 0)
+                (isDeleted ? DELETED : 0)
                         | (group.isEnabled() ? ENABLED : 0)
                         | (group.isFromMinEnabled() ? FROM_MIN : 0)
                         | (group.mayBroadcast() ? MAY_BROADCAST : 0)
@@ -103,7 +106,7 @@ final class EntryCodec {
         putText(out, group.name());
     }
 
-    /** Reads a consumer group, gone or not. */
+    /** Reads the settings of a consumer group, even a deleted one. */
     static ConsumerGroupSettings group(ByteBuffer in) {
         int flags = flags(in, "consumer group");
         int retryQueues = in.getInt();
@@ -123,9 +126,12 @@ final class EntryCodec {
                 systemFlag);
     }
 
-    /** Whether the topic or consumer group that starts here is gone. */
-    static boolean isGone(ByteBuffer settings) {
-        return (settings.get(settings.position() + 1) & GONE) != 0;
+    /**
+     * Returns whether the topic or consumer group encoded at the buffer's position is marked as
+     * deleted.
+     */
+    static boolean isDeleted(ByteBuffer settings) {
+        return (settings.get(settings.position() + 1) & DELETED) != 0;
     }
 
     static int textLength(String text) {

@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One group on one node: takes commands, decides them on applied state and {@link Overlay}, writes
- * effects through the replica, and applies what is committed. Its executor alone changes anything;
- * the public methods post to it and may be called from any thread.
+ * Runs one broker group on one node. The engine validates commands against the applied state and
+ * the {@link Overlay}, writes their effects to the log through the replica, and applies committed
+ * records. Only the group's executor changes state; the public methods post tasks to it and are
+ * thread-safe.
  *
- * <p>Owns neither store nor executor: whoever made them closes them after {@link #stop}.
+ * <p>The engine owns neither the store nor the executor. Their creator closes them after {@link
+ * #stop}.
  */
 public final class GroupEngine {
     private final GroupSetup setup;
@@ -33,29 +35,29 @@ public final class GroupEngine {
     private final SerialExecutor executor;
     private final GroupEvents events;
     private final GroupState state;
-    private final LogEras eras;
+    private final StrategyEpochs epochs;
     private final SiteGate site;
     private final GroupView view;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final Applier applier;
-    private final Arrivals arrivals;
+    private final ArrivalNotifier arrivals;
     private final TopicWriter topics;
     private final DiskGuard disk;
     private final SendWriter sends;
     private final OffsetWriter offsets;
     private final LockWriter locks;
-    private final Pops pops;
+    private final PopService pops;
     private final RetentionWriter retention;
     private final PendingWriter pending;
-    private final Participation participation;
+    private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final ResetLog resets;
 
     /**
-     * Reads the state from the store; blocks for that.
+     * Creates an engine and loads its state from the store, which blocks.
      *
-     * @param executor the group's; used by nobody else but its replica
+     * @param executor the group's executor, shared only with the group's replica
      */
     public GroupEngine(
             GroupSetup setup,
@@ -68,38 +70,39 @@ public final class GroupEngine {
         this.executor = executor;
         this.events = events;
         NodeClock clock = environment.clock();
-        PendingState waiting = new PendingState(store);
-        state = new GroupState(waiting);
+        PendingState pendingState = new PendingState(store);
+        state = new GroupState(pendingState);
         state.load(store.state());
-        SiteDuties duties =
-                new SiteDuties(
-                        new AsMaster(),
-                        new SiteDuties.Parts(state, this::isDiskFull, events, this::fail),
+        SiteGatedCallbacks callbacks =
+                new SiteGatedCallbacks(
+                        new LifecycleCallbacks(),
+                        new SiteGatedCallbacks.Parts(state, this::isDiskFull, events, this::fail),
                         new SiteState(store),
                         environment,
                         executor);
-        site = duties.gate();
-        eras = new LogEras(store.log(), state, site.fence());
-        participation =
-                new Participation(setup, store.log(), environment, executor, eras, events, duties);
+        site = callbacks.gate();
+        epochs = new StrategyEpochs(store.log(), state, site.fence());
+        lifecycle =
+                new ReplicaLifecycle(
+                        setup, store.log(), environment, executor, epochs, events, callbacks);
         view = new GroupView(state, store);
         overlay = new Overlay(state, store);
-        disk = new DiskGuard(setup.disk(), store, participation.alarms());
-        OpenOffsets openOffsets = new OpenOffsets();
+        disk = new DiskGuard(setup.disk(), store, lifecycle.alarms());
+        BatchedOffsets batchedOffsets = new BatchedOffsets();
         pipeline =
                 new BatchPipeline(
                         executor,
                         clock,
                         overlay,
-                        openOffsets,
-                        participation::fail,
+                        batchedOffsets,
+                        lifecycle::fail,
                         this::isDiskFull,
                         this::isHandingOver);
-        commands = new CommandQueue(executor, participation, site, pipeline);
+        commands = new CommandQueue(executor, lifecycle, site, pipeline);
         applier = new Applier(store, state, site.state());
-        arrivals = new Arrivals(this::arrived);
-        StateLimits limits = new StateLimits(state, participation.alarms().ofMaster());
-        offsets = new OffsetWriter(overlay, pipeline, openOffsets, limits, executor, commands);
+        arrivals = new ArrivalNotifier(this::arrived);
+        StateLimits limits = new StateLimits(state, lifecycle.alarms().ofMaster());
+        offsets = new OffsetWriter(overlay, pipeline, batchedOffsets, limits, executor, commands);
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
         topics =
                 new TopicWriter(
@@ -115,24 +118,26 @@ public final class GroupEngine {
                         disk);
         locks = new LockWriter(state, overlay, pipeline, clock);
         pops =
-                new Pops(
+                new PopService(
                         state,
                         store,
                         overlay,
                         pipeline,
                         sends,
                         executor,
-                        new PopReader.Surroundings(
+                        new PopReader.Context(
                                 clock, environment.random(), commands, events::onPopExpired));
         retention =
                 new RetentionWriter(
-                        new RetentionWriter.Parts(state, waiting, store, pipeline, disk, events),
+                        new RetentionWriter.Parts(
+                                state, pendingState, store, pipeline, disk, events),
                         setup,
-                        participation,
+                        lifecycle,
                         environment);
         pending =
                 new PendingWriter(
-                        new PendingWriter.Parts(waiting, overlay, pipeline, sends, topics, events),
+                        new PendingWriter.Parts(
+                                pendingState, overlay, pipeline, sends, topics, events),
                         setup.pending().transactions(),
                         retention.clockGuard(),
                         executor,
@@ -140,41 +145,47 @@ public final class GroupEngine {
                         commands);
         PeriodicTasks.Parts periodic =
                 new PeriodicTasks.Parts(site, pops, disk, retention, pending);
-        new PeriodicTasks(executor, participation, commands, periodic).start();
+        new PeriodicTasks(executor, lifecycle, commands, periodic).start();
     }
 
-    // --- the strategy
+    // --- replication strategy
 
-    /** Takes part by a strategy from now on; a strategy that was there before is left first. */
+    /**
+     * Starts replicating with the given strategy. A previously attached strategy is detached first.
+     */
     public void attach(ReplicationStrategy strategy, ReplicaPorts ports) {
-        executor.execute(() -> participation.attach(strategy, ports));
+        executor.execute(() -> lifecycle.attach(strategy, ports));
     }
 
     /**
-     * Leaves the strategy, whose bundle goes: commands are refused until another comes, committed
-     * messages can be read.
+     * Detaches the strategy, for example because its bundle is stopping. Commands are refused until
+     * another strategy is attached; committed messages remain readable.
      */
     public void detach() {
-        executor.execute(participation::detach);
+        executor.execute(lifecycle::detach);
     }
 
     /**
-     * Name of the strategy that writes the log.
+     * Returns the name of the strategy that writes the log.
      *
-     * @param first with which the group has begun, by the node's settings
+     * @param initial the group's initial strategy from the node's settings, returned if the
+     *     strategy has never changed
      */
-    public String strategy(String first) {
-        return eras.now().isFirst() ? first : eras.now().strategy();
+    public String strategy(String initial) {
+        return epochs.current().isFirst() ? initial : epochs.current().strategy();
     }
 
-    /** A message from the same group's replica on another node; copied by the caller. */
+    /**
+     * Delivers a message from this group's replica on another node. The caller must pass a copy of
+     * the message, because it is processed asynchronously.
+     */
     public void receive(NodeId from, ByteBuffer message) {
-        executor.execute(() -> participation.receive(from, message));
+        executor.execute(() -> lifecycle.receive(from, message));
     }
 
-    /** The connection to the same group's replica on another node is gone. */
+    /** Reports that the connection to this group's replica on another node has closed. */
     public void disconnected(NodeId peer) {
-        executor.execute(() -> participation.disconnected(peer));
+        executor.execute(() -> lifecycle.disconnected(peer));
     }
 
     // --- commands
@@ -185,10 +196,10 @@ public final class GroupEngine {
     }
 
     /**
-     * Notes where a consumer group is in some queues.
+     * Commits a consumer group's offsets in the given queues.
      *
-     * @param queues as {@link TopicSettings#queue} names them
-     * @param toOffsets of the next message to consume in each; not negative
+     * @param queues queue identifiers, as returned by {@link TopicSettings#queue}
+     * @param toOffsets the offset of the next message to consume in each queue; not negative
      */
     public void updateOffsets(
             String group, long[] queues, long[] toOffsets, Completion completion) {
@@ -197,40 +208,43 @@ public final class GroupEngine {
     }
 
     /**
-     * The same for one that nobody waits for: it is written some milliseconds later, with others,
-     * and the end of the process or of mastership may take it away.
+     * Commits a consumer offset asynchronously. The offset is written in a batch a few milliseconds
+     * later, and can be lost if the process or the mastership ends first.
      */
     public void noteOffset(String group, long queue, long toOffset) {
-        offsets.note(group, queue, toOffset);
+        offsets.updateAsync(group, queue, toOffset);
     }
 
-    /** Makes or changes a topic; the number in the settings is ignored. */
+    /** Creates or updates a topic. The topic number in the settings is ignored. */
     public void putTopic(TopicSettings settings, Reply<TopicSettings> reply) {
         commands.post(() -> topics.put(settings, reply), reply::refused);
     }
 
-    /** Deletes a topic, if it is there; its messages can no longer be read. */
+    /** Deletes a topic if it exists. Its messages can no longer be read. */
     public void deleteTopic(String name, Completion completion) {
         commands.post(() -> topics.delete(name, completion), completion::refused);
     }
 
-    /** Makes or changes a consumer group, and makes its retry topic. */
+    /** Creates or updates a consumer group, and creates its retry topic if that is missing. */
     public void putGroup(ConsumerGroupSettings settings, Completion completion) {
         commands.post(() -> topics.put(settings, completion), completion::refused);
     }
 
-    /** Makes a consumer group and its retry topic unless they are there. */
+    /** Creates a consumer group and its retry topic unless they exist. */
     public void ensureGroup(String name, Completion completion) {
         commands.post(() -> topics.ensureGroup(name, completion), completion::refused);
     }
 
-    /** Deletes a consumer group, if it is there. */
-    public void deleteGroup(String name, boolean forgetsOffsets, Completion completion) {
+    /** Deletes a consumer group if it exists. */
+    public void deleteGroup(String name, boolean deletesOffsets, Completion completion) {
         commands.post(
-                () -> topics.deleteGroup(name, forgetsOffsets, completion), completion::refused);
+                () -> topics.deleteGroup(name, deletesOffsets, completion), completion::refused);
     }
 
-    /** Locks queues for a client of a consumer group, or renews; gives those that it holds. */
+    /**
+     * Acquires or renews queue locks for a client of a consumer group. Replies with the requested
+     * queues that the client now holds.
+     */
     public void lock(String group, String client, long[] queues, Reply<long[]> reply) {
         commands.post(() -> locks.lock(group, client, queues, reply), reply::refused);
     }
@@ -249,27 +263,29 @@ public final class GroupEngine {
         return resets;
     }
 
-    /** Consumption by POP. */
-    public Pops pops() {
+    /** Returns the commands for POP consumption. */
+    public PopService pops() {
         return pops;
     }
 
-    /** Lets everything before a position go. */
+    /**
+     * Deletes the log before the given position, as far as trim holds and pending messages allow.
+     */
     public void trim(long position, Completion completion) {
         commands.post(() -> retention.trim(position, completion), completion::refused);
     }
 
-    /** Lets go at once what the rules of retention let go within seconds anyway. */
+    /** Runs the retention check now instead of at its next periodic run. */
     public void trimExpired(Completion completion) {
         commands.post(
                 () -> {
                     retention.check();
-                    pipeline.completeLater(completion);
+                    pipeline.completeAfterCommit(completion);
                 },
                 completion::refused);
     }
 
-    /** Messages that wait: for their time, or for the end of their transaction. */
+    /** Returns the commands for scheduled and half messages. */
     public PendingWriter pending() {
         return pending;
     }
@@ -284,9 +300,9 @@ public final class GroupEngine {
         return retention.holds();
     }
 
-    /** Returns the controls of this replica's part in replication. */
+    /** Returns the interface for querying and restricting this replica's role in replication. */
     public ReplicaControl control() {
-        return new ReplicaControl(participation, executor, commands, overlay);
+        return new ReplicaControl(lifecycle, executor, commands, overlay);
     }
 
     /** Returns the gate that decides whether this site may write. */
@@ -296,81 +312,85 @@ public final class GroupEngine {
 
     /** Returns the alarms of this replica. */
     public GroupAlarms alarms() {
-        return participation.alarms();
+        return lifecycle.alarms();
     }
 
     // --- reading
 
-    /** What is committed. Thread-safe. */
+    /** Returns the read-only view of the committed state. The view is thread-safe. */
     public GroupView view() {
         return view;
     }
 
     /** Returns whether this node is master, at the site that may write. */
     public boolean isMaster() {
-        return participation.isMaster() && !site.isStandby();
+        return lifecycle.isMaster() && !site.isStandby();
     }
 
     /** Returns whether writes wait for a hand-over, so that the successor gets the whole log. */
     public boolean isHandingOver() {
-        AttachedReplica attached = participation.attached();
+        AttachedReplica attached = lifecycle.attached();
         return attached != null && attached.decisions().isHandingOver();
     }
 
     public GroupStatus status() {
         return new GroupStatus(
-                participation.role(),
-                participation.term(),
-                participation.master(),
-                participation.inSync(),
+                lifecycle.role(),
+                lifecycle.term(),
+                lifecycle.master(),
+                lifecycle.inSync(),
                 store.status().appliedPosition(),
                 store.log().bounds().endPosition(),
                 pipeline.uncommittedBatches(),
-                commands.waitingBytes());
+                commands.queuedBytes());
     }
 
-    /** As master, gives up to which position each replica that follows has told to hold the log. */
+    /**
+     * Replies with the log position up to which each follower has confirmed replication. Refused
+     * unless this node is master.
+     */
     public void followers(Reply<Map<NodeId, Long>> reply) {
-        commands.post(() -> reply.done(participation.followers()), reply::refused);
+        commands.post(() -> reply.done(lifecycle.followers()), reply::refused);
     }
 
     public GroupSetup setup() {
         return setup;
     }
 
-    /** By which messages go now. */
+    /** Returns the effective retention policy. */
     public GroupSetup.Retention retention() {
-        return participation.retention();
+        return lifecycle.retention();
     }
 
-    // --- the end
+    // --- shutdown
 
     /**
-     * Takes no more commands, and calls back on the executor when what was under way is answered
-     * and the replica is closed; after 5 s what is still under way is refused.
+     * Stops accepting commands, completes those in flight and closes the replica, then runs the
+     * callback on the executor. Commands still in flight after 5 s are refused.
      */
     public void stop(Runnable whenStopped) {
-        if (!executor.execute(() -> participation.stop(whenStopped))) {
+        if (!executor.execute(() -> lifecycle.stop(whenStopped))) {
             whenStopped.run();
         }
     }
 
     /**
-     * Leaves the strategy for good, so that other data can take the place of this, if the replica
-     * still {@linkplain GroupEvents#onRebuild has to be rebuilt}; what was not applied is in
-     * quarantine then. Calls back on the executor, one or the other; {@link #stop} is still due.
+     * Detaches the strategy permanently so that the replica's data can be replaced, provided that
+     * the replica still {@linkplain GroupEvents#onRebuild needs a rebuild}. The unapplied log tail
+     * is quarantined first. Exactly one of the callbacks runs, on the executor. The caller must
+     * still call {@link #stop}.
      *
-     * @param refused why the data stays
+     * @param refused receives the reason why the data must be kept
      */
     public void retire(Runnable whenRetired, Consumer<String> refused) {
         executor.execute(
                 () -> {
-                    participation.look();
-                    String why = participation.retire();
-                    if (why == null) {
+                    lifecycle.poll();
+                    String reason = lifecycle.retire();
+                    if (reason == null) {
                         whenRetired.run();
                     } else {
-                        refused.accept(why);
+                        refused.accept(reason);
                     }
                 });
     }
@@ -379,28 +399,29 @@ public final class GroupEngine {
 
     private void applyCommitted(long index) {
         try {
-            while (!participation.isStopped() && !eras.isOver() && applier.appliedIndex() < index) {
+            while (!lifecycle.isStopped() && !epochs.hasEnded() && applier.appliedIndex() < index) {
                 BatchRecord record = applier.applyNext();
                 if (record != null) {
                     applied(record);
                 }
             }
-            sends.release();
-            pops.applied();
-            pending.look();
+            sends.writeHeld();
+            pops.scheduleExpiry();
+            pending.wakeIfNewEarliest();
         } catch (RuntimeException e) {
-            participation.fail(Participation.asFailure(e, "a committed frame cannot be applied"));
+            lifecycle.fail(ReplicaLifecycle.asFailure(e, "a committed frame cannot be applied"));
         }
     }
 
     private void applied(BatchRecord record) {
         overlay.applied(record.endPosition());
-        // Before anybody is answered: who has made a topic finds its route.
-        if (!state.topicsChanged().isEmpty() || !state.topicsGone().isEmpty()) {
-            events.onTopics(state.topicsChanged(), state.topicsGone());
+        // Publish topic changes before completing commands, so that a client that has created a
+        // topic finds its route.
+        if (!state.topicsChanged().isEmpty() || !state.topicsDeleted().isEmpty()) {
+            events.onTopics(state.topicsChanged(), state.topicsDeleted());
         }
         long[] queues = pipeline.applied(record, events::onAnswers);
-        arrivals.tell(record, queues);
+        arrivals.notifyQueues(record, queues);
     }
 
     private void arrived(long queue) {
@@ -409,18 +430,21 @@ public final class GroupEngine {
     }
 
     private void fail(WaystationException cause) {
-        participation.fail(cause);
+        lifecycle.fail(cause);
     }
 
     private boolean isDiskFull() {
-        disk.look();
+        disk.poll();
         return disk.isFull();
     }
 
-    /** What comes of taking part, on the executor. */
-    private final class AsMaster implements Participation.Duties {
+    /**
+     * Starts, stops and drives the engine's components as the replica's role changes. Runs on the
+     * group's executor.
+     */
+    private final class LifecycleCallbacks implements ReplicaLifecycle.Callbacks {
         @Override
-        public void begin(Replica master, Term term) {
+        public void startMastership(Replica master, Term term) {
             pipeline.start(master, term, store.log().bounds().endPosition(), state.lastTimeMs());
             locks.start();
             pops.start();
@@ -430,7 +454,7 @@ public final class GroupEngine {
         }
 
         @Override
-        public void wind() {
+        public void beginDrain() {
             pipeline.seal();
         }
 
@@ -440,8 +464,8 @@ public final class GroupEngine {
         }
 
         @Override
-        public void end(Refusal refusal) {
-            overlay.drop();
+        public void endMastership(Refusal refusal) {
+            overlay.clear();
             pipeline.stop(refusal);
             sends.refuseHeld(refusal);
             pops.stop(refusal);
@@ -466,8 +490,8 @@ public final class GroupEngine {
         }
 
         @Override
-        public void doubt(Refusal refusal) {
-            pipeline.doubt(refusal);
+        public void failInFlight(Refusal refusal) {
+            pipeline.failInFlight(refusal);
             sends.refuseHeld(refusal);
         }
 
@@ -482,9 +506,9 @@ public final class GroupEngine {
         }
 
         @Override
-        public void endEra(ReplicationStrategy next, Completion completion) {
-            sends.refuseHeld(participation.notMaster());
-            eras.writeEnd(pipeline, next);
+        public void endEpoch(ReplicationStrategy next, Completion completion) {
+            sends.refuseHeld(lifecycle.notMaster());
+            epochs.writeBarrier(pipeline, next);
             pipeline.complete(completion);
             pipeline.seal();
         }

@@ -9,109 +9,123 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 
-/** What others learn of a group. Called on the group's executor; must neither block nor throw. */
+/**
+ * The callbacks through which a group engine notifies and queries its host. They are called on the
+ * group's executor and must not block or throw.
+ */
 public interface GroupEvents {
 
-    /** This node is master: commands are taken from now on. */
+    /** Called when this node becomes master and starts accepting commands. */
     void onMaster(Term term);
 
-    /** This node is no longer master. */
+    /** Called when this node stops being master. */
     void onNotMaster();
 
     /**
-     * This node has a replica that is not master: it follows one, or waits for a decision.
+     * Called when this node's replica follows a master or waits for an election.
      *
-     * @param term of the mastership that it follows, or the last one known
+     * @param term the term of the master that it follows, or the last known term
      */
     default void onSlave(Term term) {
-        // For those that tell clients.
+        // Only hosts that notify clients need this event.
     }
 
     /**
-     * The site's role or the primary site's address has changed, or this node became a standby
-     * master.
+     * Called when the site's role or the primary site's address has changed, or when this node has
+     * become a standby master.
      */
     default void onSiteChange() {
-        // Only routes depend on it.
+        // Only hosts that publish routes need this event.
     }
 
-    /** Many commands have their answers: runs what gives them, at once. */
-    default void onAnswers(Runnable answers) {
-        answers.run();
+    /**
+     * Runs a task that completes all commands of one batch. The task must be run before this method
+     * returns; an override can use it to batch the responses.
+     */
+    default void onAnswers(Runnable responses) {
+        responses.run();
     }
 
-    /** Messages can be read that a queue did not have before. */
+    /** Called when new messages have become readable in a queue. */
     void onArrival(long queue);
 
     /**
-     * A message that was given out by POP was not acknowledged in time: it is to be written where
-     * it comes again ({@link Pops#replace}), or is given up ({@link Pops#acknowledge}). Told again
-     * after some seconds until one of the two has happened.
+     * Called when a POP delivery was not acknowledged in time. The host must either move the
+     * message to a retry or dead-letter topic ({@link PopService#replace}) or drop it ({@link
+     * PopService#acknowledge}). The call is repeated every few seconds until it does one of the
+     * two.
      */
     default void onPopExpired(PopExpired expired) {
-        // Who has no consumers by POP has nothing to do.
+        // Hosts without POP consumers can ignore this event.
     }
 
-    /** Topics were made, changed or deleted. */
-    void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone);
+    /** Called when topics were created, updated or deleted. */
+    void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted);
 
-    /** Whether a first send may make a topic: an operator may have put it into other groups. */
+    /**
+     * Returns whether a send may automatically create a topic in this group. It may not if an
+     * operator has assigned the topic to other groups.
+     */
     default boolean mayMake(String topic) {
         return true;
     }
 
-    /** Whether somebody can be asked about the transactions of a producer group. */
+    /**
+     * Returns whether a producer of the given group is connected and can receive transaction
+     * checks.
+     */
     boolean mayAsk(String producerGroup);
 
-    /** Somebody is to be asked how a transaction ended. */
+    /** Called when a transaction check must be sent to a producer. */
     void onTransactionCheck(TransactionCheck check);
 
     /**
-     * A message that waits cannot be read and so not be delivered: its part of the log is damaged.
+     * Called when a scheduled or half message cannot be read, and therefore not delivered, because
+     * its part of the log is damaged.
      *
-     * @param position of its entry
+     * @param position the log position of the message's entry
      */
     void onUnreadable(long position);
 
     /**
-     * The log is not trimmed further: the messages in it that still wait are too many to be kept
-     * beside it.
+     * Called when the log cannot be trimmed further, because copying its scheduled and half
+     * messages to the state would exceed their quota.
      *
-     * @param keptBytes of those that are
+     * @param copiedBytes the total size of the messages already copied
      */
-    void onTrimHeld(long keptBytes);
+    void onTrimHeld(long copiedBytes);
 
-    /** Old messages are gone, by the rules of retention; told by the master, in bounded number. */
+    /** Called on the master, at a limited rate, when retention has deleted messages. */
     default void onTrimmed(Trimmed trimmed) {
-        // For those that tell people.
+        // Only hosts that report to operators need this event.
     }
 
     /**
-     * This replica cannot follow its master: its data has to be replaced by a copy of another
-     * node's. Told again while it holds.
+     * Called when this replica cannot follow its master and its data must be replaced by a copy
+     * from another node. The call is repeated while the condition holds.
      */
     default void onRebuild(NodeId from) {
-        // Who has no other nodes has nothing to do.
+        // A standalone host can ignore this event.
     }
 
     /**
-     * The strategy of a name, if this node has it; for an empty name the one of the node's
-     * settings.
+     * Returns the strategy with the given name, or null if it is not installed on this node. An
+     * empty name selects the default from the node's settings.
      */
     default @Nullable ReplicationStrategy strategy(String name) {
         return null;
     }
 
-    /** Whether this replica's data is that of an id. */
+    /** Returns whether the given replica id identifies this replica's data. */
     default boolean isThisReplica(String id) {
         return false;
     }
 
-    /** Another strategy writes the log from now on: the one to be attached. */
+    /** Called when the group has changed its strategy. The host must attach the named strategy. */
     default void onStrategy(String name) {
-        // Who has one strategy alone has nothing to do.
+        // Hosts with only one strategy can ignore this event.
     }
 
-    /** The group has failed on this node and does nothing more. */
+    /** Called when the group has failed on this node and has stopped permanently. */
     void onFailure(WaystationException cause);
 }

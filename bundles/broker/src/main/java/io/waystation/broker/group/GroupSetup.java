@@ -15,20 +15,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * What a group engine is told about its group and its node.
+ * The configuration of a group engine.
  *
- * @param members all nodes that have a replica of the group, this one among them
- * @param forcesToDevice whether its store does before it calls anything durable
- * @param cluster as clients and tools see it; a property of every message
- * @param storeHost address written into every message: IPv4 (4 bytes) or IPv6 (16), then the port
- *     as int32
- * @param disk asked on the group's executor about once a second; must be quick
+ * @param members all nodes that host a replica of the group, including this one
+ * @param fsyncs whether the store fsyncs data before reporting it as durable
+ * @param cluster the cluster name that clients and tools see; stored as a property of every message
+ * @param storeHost the address written into every message: IPv4 (4 bytes) or IPv6 (16), then the
+ *     port as int32
+ * @param disk supplies the disk usage; called on the group's executor about once a second, so it
+ *     must return quickly
  */
 public record GroupSetup(
         GroupName group,
         NodeId node,
         List<NodeId> members,
-        boolean forcesToDevice,
+        boolean fsyncs,
         String cluster,
         ByteBuffer storeHost,
         Topics topics,
@@ -37,12 +38,13 @@ public record GroupSetup(
         Supplier<DiskUsage> disk) {
 
     /**
-     * What clients may create and send.
+     * The rules for automatic creation and the message size limit.
      *
-     * @param isMadeOnFirstSend whether a send makes a topic that is not there
-     * @param queues the most that such a topic gets, 1 to {@link TopicSettings#QUEUES_MAX}
-     * @param createsGroups whether a consumer group is created by its first member
-     * @param bodyBytesMax of a message or a batch
+     * @param isMadeOnFirstSend whether a send to a missing topic creates it
+     * @param queues the maximum number of queues of such a topic, 1 to {@link
+     *     TopicSettings#QUEUES_MAX}
+     * @param createsGroups whether a consumer group is created automatically for its first member
+     * @param bodyBytesMax the maximum body size of a message or a batch
      */
     public record Topics(
             boolean isMadeOnFirstSend, int queues, boolean createsGroups, int bodyBytesMax) {
@@ -52,7 +54,10 @@ public record GroupSetup(
             this(isMadeOnFirstSend, queues, true, MessageLimits.BODY_BYTES_DEFAULT);
         }
 
-        /** Returns why a consumer group that does not exist cannot be used; null if it can. */
+        /**
+         * Returns the refusal for a consumer group that does not exist, or null if the group may be
+         * created automatically.
+         */
         public @Nullable Refusal refusalOfUnknown(String group) {
             return createsGroups || SystemGroups.contains(group)
                     ? null
@@ -66,12 +71,12 @@ public record GroupSetup(
     }
 
     /**
-     * What may go when.
+     * The retention policy.
      *
-     * @param ageMsMax messages older than this go; 0 for no such bound
-     * @param bytesMax of the log, beyond which the oldest goes; 0 for no such bound
-     * @param diskPercentMax of the disk in use, beyond which the oldest goes if that can help; 100
-     *     for no such bound; or {@link #CONSUMED_ONLY}
+     * @param ageMsMax the age after which messages are deleted; 0 for no limit
+     * @param bytesMax the log size above which the oldest messages are deleted; 0 for no limit
+     * @param diskPercentMax the disk usage above which the oldest messages are deleted, if that can
+     *     free enough space; 100 for no limit, or {@link #CONSUMED_ONLY}
      */
     public record Retention(long ageMsMax, long bytesMax, int diskPercentMax) {
         /** The default for {@code diskPercentMax}: disk pressure deletes only consumed messages. */
@@ -90,7 +95,10 @@ public record GroupSetup(
             return diskPercentMax == CONSUMED_ONLY ? CONSUMED_DISK_PERCENT : diskPercentMax;
         }
 
-        /** By the names of the configuration document, which does not have all of it. */
+        /**
+         * Returns the age and size limits under their option names in the configuration document.
+         * The disk limit has no such option.
+         */
         public Map<String, String> asMap() {
             return Map.of(
                     GroupOptions.RETENTION_HOURS,
@@ -100,9 +108,9 @@ public record GroupSetup(
         }
 
         /**
-         * What holds when options of the group are set over this.
+         * Returns this policy with the limits that the group's options override.
          *
-         * @param options by name; those that are not about this are left out
+         * @param options the group options by name; those unrelated to retention are ignored
          */
         Retention with(Map<String, String> options) {
             String hours = options.get(GroupOptions.RETENTION_HOURS);
@@ -113,37 +121,44 @@ public record GroupSetup(
                     diskPercentMax);
         }
 
-        /** What holds while nobody knows whether the group is to keep its messages for longer. */
-        Retention forSpace() {
+        /**
+         * Returns this policy with only its disk limit. It applies while the group's options are
+         * unknown, since they may extend the age and size limits.
+         */
+        Retention diskLimitOnly() {
             return new Retention(0, 0, diskPercentMax);
         }
     }
 
     /**
-     * Messages that wait.
+     * The settings for scheduled and half messages.
      *
-     * @param levelsMs how long a message waits at each delay level, from level 1 on; ascending
-     * @param delayMsMax the furthest into the future that a message can be delivered
-     * @param keptBytesMax of messages that wait in a part of the log that goes; when it would take
-     *     more, the log stays as it is
+     * @param levelsMs the delay of each delay level, starting with level 1; ascending
+     * @param delayMsMax the maximum delay of a scheduled message
+     * @param copiedBytesMax the maximum total size of the pending messages that are copied out of
+     *     the trimmed log; the log is not trimmed further if that would exceed the limit
      */
     public record Pending(
-            List<Long> levelsMs, long delayMsMax, long keptBytesMax, Transactions transactions) {
+            List<Long> levelsMs, long delayMsMax, long copiedBytesMax, Transactions transactions) {
 
-        /** What a delay level means; levels beyond the last one are the last one. */
+        /**
+         * Returns the delay of a delay level. Levels above the highest one use the highest level's
+         * delay.
+         */
         public long levelMs(int level) {
             return levelsMs.get(Math.min(level, levelsMs.size()) - 1);
         }
     }
 
     /**
-     * When producers are asked about their transactions.
+     * The schedule of transaction checks.
      *
-     * @param timeoutMs after this the first time
-     * @param intervalMs between two times
-     * @param checksMax as often at most; then the message goes to the topic {@link
-     *     Names#GIVEN_UP_TOPIC}
-     * @param ageMsMax likewise, when a half message is as old and nobody could be asked
+     * @param timeoutMs the delay before the first check
+     * @param intervalMs the delay between two checks
+     * @param checksMax the maximum number of checks, after which the message moves to {@link
+     *     Names#DISCARDED_HALF_TOPIC}
+     * @param ageMsMax the age after which a half message moves to that topic even if no producer
+     *     could be checked
      */
     public record Transactions(long timeoutMs, long intervalMs, int checksMax, long ageMsMax) {}
 }

@@ -24,13 +24,16 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The group's state as far as it is applied: a function of the committed log. Changed on the
- * executor alone; topics, groups and offsets are read by any thread.
+ * The group's applied state, which is a function of the committed log. It is changed only on the
+ * group's executor; topics, consumer groups and offsets may be read on any thread.
  */
 final class GroupState {
     private static final int KIND_MAX = 62;
 
-    /** The known entry kinds above {@link EntryKind#HOLE}; all up to it are known. */
+    /**
+     * The supported entry kinds above {@link EntryKind#HOLE}. All kinds up to and including that
+     * one are supported.
+     */
     private static final Set<Integer> LATER_KINDS =
             Set.of(
                     EntryKind.JMS_STATE,
@@ -46,13 +49,13 @@ final class GroupState {
     private final Map<QueueKey, String> locks = new ConcurrentHashMap<>();
     private final PopState pops = new PopState(this::putOffset);
     private final List<TopicSettings> topicsChanged = new ArrayList<>();
-    private final List<TopicSettings> topicsGone = new ArrayList<>();
+    private final List<TopicSettings> topicsDeleted = new ArrayList<>();
     private final PendingState pending;
     private int lastTopicNumber;
     private volatile long lastTimeMs;
     private volatile long settingsPosition;
     private long trimPosition = -1;
-    private @Nullable StrategyEnd strategyEnd;
+    private @Nullable StrategyBarrier barrier;
 
     private int offsetCount;
 
@@ -60,7 +63,7 @@ final class GroupState {
         this.pending = pending;
     }
 
-    /** Reads what was applied before. */
+    /** Loads the previously applied state from the state table. */
     void load(StateTable table) {
         StateKeys.scan(
                 table,
@@ -96,10 +99,10 @@ final class GroupState {
         lastTopicNumber = number == null ? 0 : (int) StateKeys.number(number, 0);
         byte[] time = table.get(StateKeys.LAST_TIME);
         lastTimeMs = time == null ? 0 : StateKeys.number(time, 0);
-        byte[] end = table.get(StateKeys.STRATEGY_END);
+        byte[] end = table.get(StateKeys.STRATEGY_BARRIER);
         if (end != null) {
             ByteBuffer in = ByteBuffer.wrap(end);
-            strategyEnd = EntryCodec.strategyEnd(in.getLong(), in);
+            barrier = EntryCodec.barrier(in.getLong(), in);
         }
     }
 
@@ -109,7 +112,7 @@ final class GroupState {
         return topics.get(name);
     }
 
-    /** The topic that has this number. */
+    /** Returns the topic with the given number, or null if there is none. */
     @Nullable TopicSettings topic(int number) {
         return topicsByNumber.get(number);
     }
@@ -127,11 +130,11 @@ final class GroupState {
     }
 
     @Nullable Long offset(String group, long queue) {
-        Map<Long, Long> ofGroup = offsets.get(group);
-        return ofGroup == null ? null : ofGroup.get(queue);
+        Map<Long, Long> groupOffsets = offsets.get(group);
+        return groupOffsets == null ? null : groupOffsets.get(queue);
     }
 
-    /** Queue to offset. */
+    /** Returns a consumer group's offsets by queue identifier. */
     Map<Long, Long> offsets(String group) {
         return Collections.unmodifiableMap(offsets.getOrDefault(group, Map.of()));
     }
@@ -180,27 +183,36 @@ final class GroupState {
         return lastTimeMs;
     }
 
-    /** Behind the last record since the start that changed a topic or a consumer group; else 0. */
+    /**
+     * Returns the end position of the last record that changed a topic or consumer group, or 0 if
+     * none has been applied since startup.
+     */
     long settingsPosition() {
         return settingsPosition;
     }
 
-    /** Where a strategy has ended last; null where none ever has. */
-    @Nullable StrategyEnd strategyEnd() {
-        return strategyEnd;
+    /**
+     * Returns the barrier of the most recent strategy change, or null if the strategy has never
+     * changed.
+     */
+    @Nullable StrategyBarrier barrier() {
+        return barrier;
     }
 
-    // --- what the last record did
+    // --- effects of the last applied record
 
     List<TopicSettings> topicsChanged() {
         return topicsChanged;
     }
 
-    List<TopicSettings> topicsGone() {
-        return topicsGone;
+    List<TopicSettings> topicsDeleted() {
+        return topicsDeleted;
     }
 
-    /** Where the last record says that the log may start now; -1 when it says nothing of it. */
+    /**
+     * Returns the position to which the last applied record trims the log, or -1 if it contains no
+     * trim.
+     */
     long trimPosition() {
         return trimPosition;
     }
@@ -208,14 +220,15 @@ final class GroupState {
     // --- applying
 
     /**
-     * Makes a committed record's changes, here and in what the store is told.
+     * Applies a committed record to the in-memory state, and adds the updates for the state table
+     * to {@code changes}.
      *
-     * @throws WaystationException ({@code FATAL}) when the record holds something this version does
-     *     not know; nothing was changed
+     * @throws WaystationException ({@code FATAL}) if the record has an entry kind or version that
+     *     this release does not support; the state is unchanged
      */
     void apply(BatchRecord record, StateChanges changes) {
         topicsChanged.clear();
-        topicsGone.clear();
+        topicsDeleted.clear();
         trimPosition = -1;
         if (hasMoreThanMessages(record)) {
             refuseUnknownVersions(record);
@@ -255,21 +268,21 @@ final class GroupState {
             case EntryKind.RETENTION -> RetentionCheckpoint.apply(entry.body(), changes);
             case EntryKind.STRATEGY -> applyStrategy(entry, changes);
             default -> {
-                // A message or a hole: the store knows what to do with it.
+                // Messages and offset gaps are applied by the store.
             }
         }
     }
 
     private void applyTopic(ByteBuffer body, StateChanges changes) {
         byte[] value = bytes(body);
-        boolean isGone = EntryCodec.isGone(body);
+        boolean isDeleted = EntryCodec.isDeleted(body);
         TopicSettings topic = EntryCodec.topic(body);
         byte[] key = StateKeys.named(StateKeys.TOPIC, topic.name());
-        if (isGone) {
+        if (isDeleted) {
             topics.remove(topic.name());
             topicsByNumber.remove(topic.number());
             changes.delete(key);
-            topicsGone.add(topic);
+            topicsDeleted.add(topic);
             return;
         }
         putTopic(topic);
@@ -288,13 +301,13 @@ final class GroupState {
 
     private void applyGroup(ByteBuffer body, StateChanges changes) {
         byte[] value = bytes(body);
-        boolean isGone = EntryCodec.isGone(body);
+        boolean isDeleted = EntryCodec.isDeleted(body);
         ConsumerGroupSettings group = EntryCodec.group(body);
         byte[] key = StateKeys.named(StateKeys.GROUP, group.name());
-        if (isGone) {
+        if (isDeleted) {
             groups.remove(group.name());
             changes.delete(key);
-            pops.groupGone(group.name(), changes);
+            pops.groupDeleted(group.name(), changes);
         } else {
             groups.put(group.name(), group);
             changes.put(key, value);
@@ -315,19 +328,20 @@ final class GroupState {
     private void putOffset(QueueKey key, long offset, StateChanges changes) {
         byte[] stateKey = StateKeys.queue(StateKeys.OFFSET, key.group(), key.queue());
         if (stateKey.length > StateChanges.KEY_BYTES_MAX) {
-            // Earlier releases logged such offsets, which no store can hold, unacknowledged.
+            // Earlier releases logged offsets whose key is too long for the store. They were never
+            // acknowledged, so they can be skipped.
             return;
         }
-        Map<Long, Long> ofGroup = offsetsOf(key.group());
-        int sizeBefore = ofGroup.size();
+        Map<Long, Long> groupOffsets = offsetsOf(key.group());
+        int sizeBefore = groupOffsets.size();
         if (offset < 0) {
-            ofGroup.remove(key.queue());
+            groupOffsets.remove(key.queue());
             changes.delete(stateKey);
-        } else if (!Objects.equals(ofGroup.put(key.queue(), offset), offset)) {
+        } else if (!Objects.equals(groupOffsets.put(key.queue(), offset), offset)) {
             changes.put(stateKey, StateKeys.number(offset));
         }
-        offsetCount += ofGroup.size() - sizeBefore;
-        if (ofGroup.isEmpty()) {
+        offsetCount += groupOffsets.size() - sizeBefore;
+        if (groupOffsets.isEmpty()) {
             offsets.remove(key.group());
         }
     }
@@ -355,8 +369,8 @@ final class GroupState {
                         .putLong(entry.position())
                         .put(body.duplicate())
                         .array();
-        strategyEnd = EntryCodec.strategyEnd(entry.position(), body);
-        changes.put(StateKeys.STRATEGY_END, value);
+        barrier = EntryCodec.barrier(entry.position(), body);
+        changes.put(StateKeys.STRATEGY_BARRIER, value);
     }
 
     private Map<Long, Long> offsetsOf(String group) {

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.Set;
 
 /**
- * How a group does on this node.
+ * The status of a group on this node.
  *
- * @param term of the mastership that this node has or follows, or the last one known
- * @param master as far as it is known
- * @param inSync replicas that have every committed entry, as far as this one has been told
- * @param committedPosition up to which messages can be read here
- * @param appendedPosition where the log ends on this node
- * @param uncommittedBatches proposed and not committed yet
- * @param waitingBytes of commands that are not written yet
+ * @param term the term of the mastership that this node holds or follows, or the last known term
+ * @param master the current master, or null if unknown
+ * @param inSync the replicas that have every committed entry, as last reported to this replica
+ * @param committedPosition the position up to which messages are readable on this node
+ * @param appendedPosition the end of the log on this node
+ * @param uncommittedBatches the number of batches that are proposed but not committed
+ * @param waitingBytes the size of the sends that are queued but not written yet
  */
 public record GroupStatus(
         Role role,
@@ -28,17 +28,17 @@ public record GroupStatus(
         int uncommittedBatches,
         long waitingBytes) {
 
-    /** What this node is for a group. */
+    /** The role of this node in a group. */
     public enum Role {
-        /** No strategy is there: committed messages can be read. */
+        /** No strategy is attached. Committed messages remain readable. */
         IDLE,
-        /** Follows a master, or waits for a decision. */
+        /** The replica follows a master or waits for an election. */
         SLAVE,
-        /** Takes commands. */
+        /** The replica accepts commands. */
         MASTER,
-        /** Finishes what is under way and takes nothing new. */
+        /** The master completes the commands in flight and accepts no new ones. */
         STOPPING,
-        /** Does nothing more. */
+        /** The group has stopped or failed on this node. This role is final. */
         STOPPED
     }
 }

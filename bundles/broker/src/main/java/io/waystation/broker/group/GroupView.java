@@ -12,7 +12,10 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** What of a group is committed and applied: all that readers may see. Thread-safe. */
+/**
+ * A read-only view of a group's committed and applied state, which is all that readers may see.
+ * Thread-safe.
+ */
 public final class GroupView {
     private final GroupState state;
     private final GroupStore store;
@@ -28,7 +31,7 @@ public final class GroupView {
         return state.topic(name);
     }
 
-    /** The topic that has a queue; null when it is gone. */
+    /** Returns the topic that a queue belongs to, or null if the topic was deleted. */
     public @Nullable TopicSettings topicOf(long queue) {
         return state.topic((int) (queue >>> Integer.SIZE));
     }
@@ -46,48 +49,55 @@ public final class GroupView {
     }
 
     /**
-     * Grows with each change of a topic or a consumer group. Who asks for it before them misses no
-     * change.
+     * Returns a version that increases with each change to a topic or consumer group. A caller that
+     * reads the version before the settings misses no change.
      */
     public long settingsVersion() {
         return Math.max(startPosition, state.settingsPosition());
     }
 
-    /** Where a consumer group is in a queue; -1 when it has not said. */
+    /** Returns a consumer group's committed offset in a queue, or -1 if it has none. */
     public long offset(String group, long queue) {
         Long offset = state.offset(group, queue);
         return offset == null ? -1 : offset;
     }
 
-    /** Where a consumer group is: queue to offset. */
+    /** Returns a consumer group's committed offsets by queue identifier. */
     public Map<Long, Long> offsets(String group) {
         return state.offsets(group);
     }
 
-    /** Consumer groups that have said where they are, in any queue. */
+    /** Returns the consumer groups that have a committed offset in any queue. */
     public Collection<String> groupsWithOffsets() {
         return state.groupsWithOffsets();
     }
 
-    /** How a consumer group asks for the messages of a topic; null when nobody has said. */
+    /**
+     * Returns whether a consumer group consumes a topic by pull or by POP, or null if no mode is
+     * set.
+     */
     public @Nullable RequestMode requestMode(String group, String topic) {
         return state.pops().mode(group, topic);
     }
 
-    /** The client that holds a queue's lock; null when none does. */
+    /** Returns the client that holds a queue's lock, or null if the queue is not locked. */
     public @Nullable String lockOwner(String group, long queue) {
         return state.lockOwner(new QueueKey(group, queue));
     }
 
     /**
-     * @param queueId of the topic: 0 to its queues - 1, which the caller has checked
+     * Returns the index of one of a topic's queues.
+     *
+     * @param queueId the zero-based queue id, whose range the caller must have checked
      */
     public QueueIndex queue(TopicSettings topic, int queueId) {
         return store.queue(topic.queue(queueId));
     }
 
     /**
-     * @param queue as {@link TopicSettings#queue} names it
+     * Returns the index of a queue.
+     *
+     * @param queue the queue identifier, as returned by {@link TopicSettings#queue}
      */
     public QueueIndex queue(long queue) {
         return store.queue(queue);
@@ -97,29 +107,38 @@ public final class GroupView {
         return store.finder();
     }
 
-    /** Store time of the newest record, in ms since 1970; 0 without one. */
+    /**
+     * Returns the store time of the newest record in milliseconds since 1970, or 0 if there is no
+     * record.
+     */
     public long lastTimeMs() {
         return state.lastTimeMs();
     }
 
     /**
-     * How many messages wait for their time, or for the end of their transaction, to come to a
-     * topic; reads them, perhaps from the disk. -1 when too many wait in all.
+     * Returns the number of scheduled and half messages for a topic, or -1 if the group has too
+     * many to count. Reads the messages, possibly from disk.
      */
     public long waiting(String topic) {
-        return WaitingMessages.count(store, topic);
+        return PendingMessageScanner.count(store, topic);
     }
 
-    /** Returns an open transaction's message that matches, or null. Reads all of them. */
+    /**
+     * Returns the half message of an open transaction that matches the predicate, or null. Scans
+     * the half messages, possibly from disk.
+     */
     public @Nullable ByteBuffer findHalf(Predicate<ByteBuffer> matches) {
-        return WaitingMessages.findHalf(store, matches);
+        return PendingMessageScanner.findHalf(store, matches);
     }
 
     public StoreStatus storeStatus() {
         return store.status();
     }
 
-    /** Reads all of the state, perhaps from the disk; null when it has changed meanwhile. */
+    /**
+     * Computes a digest of the entire state, which may read from disk. Returns null if the state
+     * changed during the scan.
+     */
     public @Nullable StateDigest stateDigest() {
         return StateDigest.of(store);
     }

@@ -26,7 +26,7 @@ public final class JmsLog {
     private final GroupStore store;
     private final BatchPipeline pipeline;
     private final DiskGuard disk;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
     private final SendWriter sends;
 
     /** Messages for the first queue of a RocketMQ topic, which is created if it does not exist. */
@@ -37,17 +37,17 @@ public final class JmsLog {
             BatchPipeline pipeline,
             DiskGuard disk,
             SendWriter sends,
-            Posts posts) {
+            CommandDispatcher dispatcher) {
         this.sends = sends;
         this.store = store;
         this.pipeline = pipeline;
         this.disk = disk;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
     }
 
     /** Runs a task on the group's executor if this replica is the master, or else refuses it. */
     public void post(Runnable task, Consumer<Refusal> refused) {
-        posts.post(task, refused);
+        dispatcher.post(task, refused);
     }
 
     /** Returns the committed state. */
@@ -65,7 +65,10 @@ public final class JmsLog {
         return disk.isFullFor(bytes);
     }
 
-    /** The same for copies that help to free the log, which may use half of the disk's reserve. */
+    /**
+     * Returns whether the disk lacks space for relocated copies of this size. Such copies help to
+     * free the log, so they may use half of the disk's reserve.
+     */
     public boolean isReserveFullFor(long bytes) {
         return disk.isFullFor(DiskGuard.Write.DELIVERY, bytes);
     }
@@ -122,7 +125,7 @@ public final class JmsLog {
 
     /** Completes when everything appended so far is committed, possibly before returning. */
     public void awaitCommit(Completion completion) {
-        pipeline.completeLater(completion);
+        pipeline.completeAfterCommit(completion);
     }
 
     /** Decodes the body of a {@code JMS_STATE} entry. */

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The hash under which a message's key is indexed; part of the disk format. 64 bits of FNV-1a over
- * topic, a zero byte and key, so that equal keys of different topics do not meet.
+ * The hash under which a message key is indexed; part of the disk format. It is the 64-bit FNV-1a
+ * hash of the topic, a zero byte and the key, so that equal keys in different topics do not
+ * collide.
  */
 public final class KeyHash {
     private static final long BASIS = 0xcbf29ce484222325L;
@@ -13,7 +14,10 @@ public final class KeyHash {
 
     private KeyHash() {}
 
-    /** The part that the keys of a topic share: for {@link #of(long, ByteBuffer, int, int)}. */
+    /**
+     * Returns the partial hash that all keys of a topic share, for use with {@link #of(long,
+     * ByteBuffer, int, int)}.
+     */
     public static long ofTopic(String topic) {
         long hash = BASIS;
         for (byte b : topic.getBytes(StandardCharsets.UTF_8)) {
@@ -22,9 +26,9 @@ public final class KeyHash {
         return hash * PRIME;
     }
 
-    /** Hash of the key in {@code [from, to)} of UTF-8 text. */
-    public static long of(long ofTopic, ByteBuffer text, int from, int to) {
-        long hash = ofTopic;
+    /** Returns the hash of the key in the byte range {@code [from, to)} of UTF-8 text. */
+    public static long of(long topicHash, ByteBuffer text, int from, int to) {
+        long hash = topicHash;
         for (int i = from; i < to; i++) {
             hash = (hash ^ (text.get(i) & 0xFF)) * PRIME;
         }

@@ -13,18 +13,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Decides which client of a consumer group holds a queue. Only a change of the owner is written;
- * renewals are the master's own memory. For the executor.
+ * Grants queue locks to the clients of a consumer group. Only changes of ownership are written to
+ * the log; renewals are kept in the master's memory. Confined to the group's executor.
  */
 final class LockWriter {
-    private static final long VALID_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long LOCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final GroupState state;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final NodeClock clock;
 
-    /** Monotonic time at which the owner last asked. */
+    /** The monotonic time at which each lock was last acquired or renewed. */
     private final Map<QueueKey, Long> renewedNs = new HashMap<>();
 
     LockWriter(GroupState state, Overlay overlay, BatchPipeline pipeline, NodeClock clock) {
@@ -34,45 +34,48 @@ final class LockWriter {
         this.clock = clock;
     }
 
-    /** Mastership begins: every lock counts as renewed now. */
+    /** Treats every lock as just renewed. Called when this node becomes master. */
     void start() {
         renewedNs.clear();
         long now = clock.monotonicNs();
         state.locks().keySet().forEach(key -> renewedNs.put(key, now));
     }
 
-    /** Locks queues for a client and gives those that it holds then. */
+    /**
+     * Acquires or renews queue locks for a client, and replies with the requested queues that it
+     * now holds.
+     */
     void lock(String group, String client, long[] queues, Reply<long[]> reply) {
         long now = clock.monotonicNs();
         long[] held =
                 LongStream.of(queues)
                         .filter(queue -> mayHold(new QueueKey(group, queue), client, now))
                         .toArray();
-        long[] taken =
+        long[] acquired =
                 LongStream.of(held)
                         .filter(queue -> !isOwner(new QueueKey(group, queue), client))
                         .toArray();
-        if (taken.length > 0) {
-            write(group, client, taken);
+        if (acquired.length > 0) {
+            write(group, client, acquired);
         }
         for (long queue : held) {
             renewedNs.put(new QueueKey(group, queue), now);
         }
-        pipeline.completeLater(reply.with(held));
+        pipeline.completeAfterCommit(reply.with(held));
     }
 
     void unlock(String group, String client, long[] queues, Completion completion) {
-        long[] freed =
+        long[] released =
                 LongStream.of(queues)
                         .filter(queue -> isOwner(new QueueKey(group, queue), client))
                         .toArray();
-        if (freed.length > 0) {
-            write(group, null, freed);
+        if (released.length > 0) {
+            write(group, null, released);
         }
-        for (long queue : freed) {
+        for (long queue : released) {
             renewedNs.remove(new QueueKey(group, queue));
         }
-        pipeline.completeLater(completion);
+        pipeline.completeAfterCommit(completion);
     }
 
     private boolean isOwner(QueueKey key, String client) {
@@ -85,7 +88,7 @@ final class LockWriter {
             return true;
         }
         Long renewed = renewedNs.get(key);
-        return renewed == null || nowNs - renewed > VALID_NS;
+        return renewed == null || nowNs - renewed > LOCK_TIMEOUT_NS;
     }
 
     private void write(String group, @Nullable String owner, long[] queues) {

@@ -5,11 +5,12 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * A message on its way into the log. Filled by who sends it and given away with its {@link
- * SendCommand}; the engine adds where it was put. For one thread at a time.
+ * A message that has not been written to the log yet. The sender fills in the draft and hands it
+ * over with a {@link SendCommand}; the engine then sets its queue offset and position. Not
+ * thread-safe.
  *
- * <p>Buffers are read from position to limit, which stay as they are, until the command is
- * completed.
+ * <p>Buffers are read from position to limit, and are not modified. They must stay valid until the
+ * command completes.
  */
 public final class MessageDraft {
     private static final long[] NO_KEYS = {};
@@ -37,9 +38,11 @@ public final class MessageDraft {
     private long position = -1;
 
     /**
-     * @param body as it will be stored, perhaps compressed
-     * @param properties in the protocol's form: name, 1, value, 2 for each; the last 2 may be
-     *     missing
+     * Creates a draft.
+     *
+     * @param body the body as it will be stored, possibly compressed
+     * @param properties the properties in wire format: name, byte 1, value and byte 2 for each; the
+     *     final byte 2 may be missing
      */
     public MessageDraft(ByteBuffer body, ByteBuffer properties) {
         this.body = body;
@@ -47,7 +50,9 @@ public final class MessageDraft {
     }
 
     /**
-     * @param crc CRC-32 of the body without its highest bit
+     * Sets the body checksum.
+     *
+     * @param crc the CRC-32 of the body with its highest bit cleared
      */
     public MessageDraft checked(int crc) {
         bodyCrc = crc;
@@ -55,8 +60,10 @@ public final class MessageDraft {
     }
 
     /**
-     * @param userFlag the sender's own
-     * @param newSystemFlag as sent; the engine sets the bits that tell the lengths of the hosts
+     * Sets the message flags.
+     *
+     * @param userFlag the application-defined flag
+     * @param newSystemFlag the system flag as sent; the engine sets the bits that mark IPv6 hosts
      */
     public MessageDraft flagged(int userFlag, int newSystemFlag) {
         flag = userFlag;
@@ -65,8 +72,11 @@ public final class MessageDraft {
     }
 
     /**
-     * @param timeMs by the sender's clock
-     * @param host IPv4 (4 bytes) or IPv6 address (16), then the port as int32; may be shared
+     * Sets the time and host at which the message was produced.
+     *
+     * @param timeMs the time on the sender's clock
+     * @param host IPv4 (4 bytes) or IPv6 address (16), then the port as int32; the buffer may be
+     *     shared
      */
     public MessageDraft born(long timeMs, ByteBuffer host) {
         bornTimeMs = timeMs;
@@ -80,7 +90,9 @@ public final class MessageDraft {
     }
 
     /**
-     * @param hash {@link String#hashCode} of the tags, 0 without
+     * Sets the hash of the tags.
+     *
+     * @param hash the {@link String#hashCode} of the tags, or 0 if there are none
      */
     public MessageDraft tagged(int hash) {
         tagsHash = hash;
@@ -88,8 +100,11 @@ public final class MessageDraft {
     }
 
     /**
-     * @param hashes see {@link KeyHash}; the array is kept
-     * @param count of them that are used, up to {@link io.waystation.spi.log.MessageEntry#KEYS_MAX}
+     * Sets the hashes of the message keys.
+     *
+     * @param hashes the {@link KeyHash} values; the array is not copied
+     * @param count the number of hashes in use, up to {@link
+     *     io.waystation.spi.log.MessageEntry#KEYS_MAX}
      */
     public MessageDraft keyed(long[] hashes, int count) {
         keys = hashes;
@@ -97,14 +112,17 @@ public final class MessageDraft {
         return this;
     }
 
-    /** The properties name the cluster already. */
-    public MessageDraft withCluster(boolean isThere) {
-        hasCluster = isThere;
+    /** Sets whether the properties already contain the cluster name. */
+    public MessageDraft withCluster(boolean isPresent) {
+        hasCluster = isPresent;
         return this;
     }
 
     /**
-     * @param timeMs since 1970 before which nobody is to see the message; past: at once
+     * Schedules the message.
+     *
+     * @param timeMs the earliest delivery time in milliseconds since 1970; a past time delivers
+     *     immediately
      */
     public MessageDraft deliverAt(long timeMs) {
         deliverAtMs = timeMs;
@@ -112,45 +130,50 @@ public final class MessageDraft {
     }
 
     /**
-     * @param newHalf it is a half message: nobody is to see it until its transaction is committed;
-     *     null: it is not
+     * Makes this a half message, which is invisible until its transaction commits.
+     *
+     * @param newHalf the transaction attributes, or null for an ordinary message
      */
     public MessageDraft half(@Nullable Half newHalf) {
         half = newHalf;
         return this;
     }
 
-    /** It is the outcome of a half message that was at this position. */
+    /** Sets the position of the half message from which this message was committed. */
     MessageDraft prepared(long position) {
         preparedPosition = position;
         return this;
     }
 
     /**
-     * What a half message needs beside the message.
+     * The transaction attributes of a half message.
      *
-     * @param producerGroup whose members are asked about the transaction
-     * @param immunityMs for so long nobody is asked, and after it only an answer to a check
-     *     commits; {@link #NO_IMMUNITY}: the group's rule is for all
+     * @param producerGroup the producer group that receives the transaction checks
+     * @param immunityMs the delay before the first check, after which only a check response can
+     *     commit the transaction; {@link #NO_IMMUNITY} to use the broker group's transaction
+     *     timeout
      */
     public record Half(String producerGroup, long immunityMs) {
         public static final long NO_IMMUNITY = -1;
     }
 
     /**
-     * Once completed: its offset in its queue; of a half message its position, by which its
-     * transaction is ended; 0 while it waits for its time.
+     * Returns the message's queue offset once the send has completed. For a half message this is
+     * its log position, which identifies the transaction; for a scheduled message it is 0.
      */
     public long queueOffset() {
         return queueOffset;
     }
 
-    /** Once completed: its locator in the group, the protocol's "physical offset". */
+    /**
+     * Returns the message's log position, the protocol's "physical offset", once the send has
+     * completed.
+     */
     public long position() {
         return position;
     }
 
-    void place(int atQueue, long atOffset, long atPosition) {
+    void setLocation(int atQueue, long atOffset, long atPosition) {
         queueId = atQueue;
         queueOffset = atOffset;
         position = atPosition;

@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes a message into a batch in the protocol's stored layout, so that a pull answer is a slice
- * of it. For the group's executor.
+ * Writes messages into a batch in RocketMQ's stored message format, so that a pull response can be
+ * a slice of the log. Confined to the group's executor.
  */
 final class MessageEncoder {
-    /** What a message takes at most besides topic, body and properties. */
+    /** Maximum encoded length of a message, excluding its topic, body and properties. */
     static final int FIXED_LENGTH_MAX = 128;
 
     private static final int MAGIC_SHORT_TOPIC = 0xDAA320A7;
@@ -27,15 +27,17 @@ final class MessageEncoder {
     private final byte[] cluster;
 
     /**
+     * Creates an encoder.
+     *
      * @param storeHost IPv4 or IPv6 address, then the port as int32
-     * @param cluster its name, which every message carries as a property
+     * @param cluster the cluster name, which every message carries as a property
      */
     MessageEncoder(ByteBuffer storeHost, String cluster) {
         this.storeHost = storeHost;
         this.cluster = ("CLUSTER" + (char) 1 + cluster + (char) 2).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** What an entry with this message takes at most, its header included. */
+    /** Returns the maximum length of the entry for a message, including the entry header. */
     int lengthMax(MessageDraft draft, byte[] topic) {
         return FIXED_LENGTH_MAX
                 + MessageEntry.prefixLength(draft.keyCount())
@@ -45,8 +47,8 @@ final class MessageEncoder {
                 + cluster.length;
     }
 
-    /** Appends the message, which knows its place, as an entry. */
-    void put(BatchBuilder batch, MessageDraft draft, OpenTopic topic) {
+    /** Appends a message entry. The draft's queue, offset and position must already be set. */
+    void put(BatchBuilder batch, MessageDraft draft, WritableTopic topic) {
         ByteBuffer out =
                 batch.beginEntry(
                         EntryKind.MESSAGE,
@@ -56,8 +58,8 @@ final class MessageEncoder {
         batch.endEntry();
     }
 
-    /** Appends the message as one that waits until then. */
-    void putPending(BatchBuilder batch, MessageDraft draft, OpenTopic topic, long dueMs) {
+    /** Appends a scheduled or half message entry with the given due time. */
+    void putPending(BatchBuilder batch, MessageDraft draft, WritableTopic topic, long dueMs) {
         MessageDraft.Half half = draft.half();
         String producerGroup = half == null ? "" : half.producerGroup();
         ByteBuffer out =
@@ -72,8 +74,8 @@ final class MessageEncoder {
         batch.endEntry();
     }
 
-    /** Puts what the entry of a message holds. */
-    private void put(ByteBuffer out, long storeTimeMs, MessageDraft draft, OpenTopic topic) {
+    /** Writes the body of a message entry. */
+    private void put(ByteBuffer out, long storeTimeMs, MessageDraft draft, WritableTopic topic) {
         long queue = topic.settings().queue(draft.queueId());
         MessageEntry.putPrefix(
                 out, queue, draft.queueOffset(), draft.tagsHash(), draft.keys(), draft.keyCount());

@@ -8,32 +8,34 @@ public final class Names {
     public static final String RETRY_PREFIX = "%RETRY%";
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
 
-    /** The topic from which topics made on first send take their settings. */
+    /** The topic whose settings automatically created topics inherit. */
     public static final String TEMPLATE_TOPIC = "TBW102";
 
-    /** Where half messages end whose producer did not say how. */
-    public static final String GIVEN_UP_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
+    /** The topic that receives half messages whose transaction was never resolved. */
+    public static final String DISCARDED_HALF_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
 
-    /** Where clients with message trace send what they did with each message. */
+    /** The topic to which clients send their message trace records. */
     public static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
 
     private static final int TOPIC_CHARS_MAX = 127;
 
-    /** As older clients allow. */
+    /** Maximum length of a consumer group name, which matches the limit of older clients. */
     public static final int GROUP_CHARS_MAX = 255;
 
-    /** The POP retry topic of the longest group and topic; it fits in a state key. */
+    /**
+     * Length of the POP retry topic for the longest group and topic names. It fits in a state key.
+     */
     private static final int DERIVED_TOPIC_CHARS_MAX =
             RETRY_PREFIX.length() + GROUP_CHARS_MAX + 1 + TOPIC_CHARS_MAX;
 
-    /** Topics that clients never send to: they belong to the server. */
-    private static final Set<String> NOT_FOR_SENDING =
+    /** Topics that are reserved for the server and that clients may not send to. */
+    private static final Set<String> RESERVED_TOPICS =
             Set.of(
                     TEMPLATE_TOPIC,
                     "SCHEDULE_TOPIC_XXXX",
                     "RMQ_SYS_TRANS_HALF_TOPIC",
                     "RMQ_SYS_TRANS_OP_HALF_TOPIC",
-                    GIVEN_UP_TOPIC,
+                    DISCARDED_HALF_TOPIC,
                     "SELF_TEST_TOPIC",
                     "OFFSET_MOVED_EVENT");
 
@@ -73,27 +75,32 @@ public final class Names {
     }
 
     public static boolean mayBeSentTo(String topic) {
-        return !NOT_FOR_SENDING.contains(topic);
+        return !RESERVED_TOPICS.contains(topic);
     }
 
-    /** Names that are not for users' topics. */
+    /** Returns the names of the system topics, which user topics may not use. */
     public static Set<String> systemTopics() {
-        Set<String> topics = new TreeSet<>(NOT_FOR_SENDING);
+        Set<String> topics = new TreeSet<>(RESERVED_TOPICS);
         topics.add(TRACE_TOPIC);
         return topics;
     }
 
-    /** By which answers to requests are sent; nothing is stored in it. */
+    /**
+     * Returns the topic to which request-reply responses are sent. No messages are stored in it.
+     */
     public static String replyTopic(String cluster) {
         return cluster + "_REPLY_TOPIC";
     }
 
-    /** Where messages go that a consumer group is to get again. */
+    /** Returns the topic that holds the messages to be redelivered to a consumer group. */
     public static String retryTopic(String group) {
         return RETRY_PREFIX + group;
     }
 
-    /** Returns the POP retry topic of feature level 1. Different pairs can have the same name. */
+    /**
+     * Returns the POP retry topic of feature level 1. Different group and topic pairs can map to
+     * the same name.
+     */
     public static String popRetryTopic(String group, String topic) {
         return RETRY_PREFIX + group + "_" + topic;
     }
@@ -113,7 +120,7 @@ public final class Names {
         return topic.substring(RETRY_PREFIX.length(), plus < 0 ? topic.length() : plus);
     }
 
-    /** Where messages go that a consumer group could not deal with. */
+    /** Returns the topic that holds the messages that a consumer group has failed to process. */
     public static String deadLetterTopic(String group) {
         return DEAD_LETTER_PREFIX + group;
     }

@@ -13,45 +13,47 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
- * Takes consumer offsets: what changed goes into the open batch. For the executor, but for {@link
- * #note}.
+ * Commits consumer offsets by adding those that changed to the open batch. Confined to the group's
+ * executor, except that {@link #updateAsync} is thread-safe.
  */
 final class OffsetWriter {
     private static final long NONE = -1;
 
-    /** So long are offsets gathered that nobody waits for. */
-    private static final long LEISURE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Batching delay for asynchronous offset commits. */
+    private static final long BATCH_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Overlay overlay;
     private final BatchPipeline pipeline;
-    private final OpenOffsets open;
+    private final BatchedOffsets batched;
     private final StateLimits limits;
     private final SerialExecutor executor;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
 
-    /** The last of each queue that was noted and not taken yet. */
-    private final Map<QueueKey, Long> noted = new ConcurrentHashMap<>();
+    /**
+     * The latest asynchronous offset of each consumer group and queue that is not in a batch yet.
+     */
+    private final Map<QueueKey, Long> asyncOffsets = new ConcurrentHashMap<>();
 
-    /** Whether {@link #takeNoted} will run. */
-    private final AtomicBoolean isTakingDue = new AtomicBoolean();
+    /** True while a call to {@link #flushAsyncOffsets} is scheduled. */
+    private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
 
     OffsetWriter(
             Overlay overlay,
             BatchPipeline pipeline,
-            OpenOffsets open,
+            BatchedOffsets batched,
             StateLimits limits,
             SerialExecutor executor,
-            Posts posts) {
+            CommandDispatcher dispatcher) {
         this.overlay = overlay;
         this.pipeline = pipeline;
-        this.open = open;
+        this.batched = batched;
         this.limits = limits;
         this.executor = executor;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
     }
 
     void update(String group, long[] queues, long[] offsets, Completion completion) {
-        takeNoted();
+        flushAsyncOffsets();
         for (long queue : queues) {
             Refusal refusal = checkLimit(new QueueKey(group, queue));
             if (refusal != null) {
@@ -63,12 +65,12 @@ final class OffsetWriter {
         boolean resetsPop = false;
         for (int i = 0; i < queues.length; i++) {
             resetsPop |= overlay.popNext(new QueueKey(group, queues[i])) != null;
-            isChanged |= take(group, queues[i], offsets[i]);
+            isChanged |= putIfChanged(group, queues[i], offsets[i]);
         }
         if (isChanged) {
             pipeline.complete(completion);
         } else {
-            pipeline.completeLater(completion);
+            pipeline.completeAfterCommit(completion);
         }
         if (resetsPop) {
             // Offsets are written last in a batch, and would reset a POP delivery that joined it.
@@ -77,28 +79,31 @@ final class OffsetWriter {
     }
 
     /**
-     * Takes an offset that nobody waits for, a little later: a consumer tells one with each pull,
-     * and to wake the group's thread and to force the log for each costs more than the pull. Any
-     * thread.
+     * Commits an offset asynchronously, after a short batching delay. Consumers send an offset with
+     * every pull, and waking the group's thread and fsyncing the log for each would cost more than
+     * the pull itself. Thread-safe.
      */
-    void note(String group, long queue, long offset) {
-        noted.put(new QueueKey(group, queue), offset);
-        if (!isTakingDue.getAndSet(true)) {
+    void updateAsync(String group, long queue, long offset) {
+        asyncOffsets.put(new QueueKey(group, queue), offset);
+        if (!isFlushScheduled.getAndSet(true)) {
             executor.schedule(
-                    LEISURE_NS,
+                    BATCH_DELAY_NS,
                     () -> {
-                        isTakingDue.set(false);
-                        posts.post(this::takeNoted, refusal -> noted.clear());
+                        isFlushScheduled.set(false);
+                        dispatcher.post(this::flushAsyncOffsets, refusal -> asyncOffsets.clear());
                     });
         }
     }
 
-    /** Before anything that is decided after them. */
-    private void takeNoted() {
-        noted.forEach(
+    /**
+     * Adds the buffered asynchronous offsets to the open batch. Call it before any other offset
+     * change, so that an older offset cannot overwrite a newer one.
+     */
+    private void flushAsyncOffsets() {
+        asyncOffsets.forEach(
                 (key, offset) -> {
-                    if (noted.remove(key, offset) && checkLimit(key) == null) {
-                        take(key.group(), key.queue(), offset);
+                    if (asyncOffsets.remove(key, offset) && checkLimit(key) == null) {
+                        putIfChanged(key.group(), key.queue(), offset);
                     }
                 });
     }
@@ -108,9 +113,9 @@ final class OffsetWriter {
      * Without an offset they would start at the end, and skip what arrives before they notice.
      */
     void startInAddedQueues(TopicSettings topic, int readQueues) {
-        takeNoted();
+        flushAsyncOffsets();
         Set<String> groups = overlay.consumerGroups(topic);
-        groups.addAll(open.groups());
+        groups.addAll(batched.groups());
         groups.removeIf(
                 group ->
                         IntStream.range(0, TopicSettings.QUEUES_MAX)
@@ -119,15 +124,15 @@ final class OffsetWriter {
             for (int id = topic.readQueues(); id < readQueues; id++) {
                 long queue = topic.queue(id);
                 if (!hasOffset(group, queue)) {
-                    take(group, queue, overlay.minOffset(queue));
+                    putIfChanged(group, queue, overlay.minOffset(queue));
                 }
             }
         }
     }
 
-    /** Includes changes that are not committed yet. */
+    /** Returns whether a consumer group has an offset in a queue, including uncommitted changes. */
     private boolean hasOffset(String group, long queue) {
-        Long changed = open.get(group, queue);
+        Long changed = batched.get(group, queue);
         if (changed != null) {
             return changed != NONE;
         }
@@ -135,13 +140,13 @@ final class OffsetWriter {
         return overlay.offset(key) != null || overlay.popNext(key) != null;
     }
 
-    /** Forgets where a consumer group is, everywhere. */
-    void forget(String group) {
-        takeNoted();
+    /** Deletes a consumer group's offsets in all queues. */
+    void deleteAll(String group) {
+        flushAsyncOffsets();
         Set<Long> queues = overlay.queuesWithOffset(group);
-        queues.addAll(open.queues(group));
+        queues.addAll(batched.queues(group));
         for (long queue : queues) {
-            take(group, queue, NONE);
+            putIfChanged(group, queue, NONE);
         }
     }
 
@@ -149,22 +154,26 @@ final class OffsetWriter {
         return overlay.offset(key) == null ? limits.checkNewOffset() : null;
     }
 
-    /** Returns whether that is a change. */
-    private boolean take(String group, long queue, long offset) {
-        if (isKnown(group, queue, offset)) {
+    /**
+     * Adds an offset to the open batch if it differs from the current one, and returns whether it
+     * did.
+     */
+    private boolean putIfChanged(String group, long queue, long offset) {
+        if (isUnchanged(group, queue, offset)) {
             return false;
         }
         pipeline.open(BatchRecord.ENTRY_HEADER_LENGTH + group.length() * 3 + 32);
-        open.put(group, queue, offset);
+        batched.put(group, queue, offset);
         return true;
     }
 
-    private boolean isKnown(String group, long queue, long offset) {
-        Long changed = open.get(group, queue);
+    private boolean isUnchanged(String group, long queue, long offset) {
+        Long changed = batched.get(group, queue);
         if (changed != null) {
             return changed == offset;
         }
-        // With open POP deliveries, the same offset makes them available again.
+        // With open POP deliveries, even an unchanged offset is written, because it makes their
+        // messages available again.
         QueueKey key = new QueueKey(group, queue);
         Long popNext = overlay.popNext(key);
         return overlay.isSameOffset(key, offset) && (popNext == null || popNext == offset);

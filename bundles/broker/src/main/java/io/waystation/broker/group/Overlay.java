@@ -15,30 +15,35 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What the master decides on: the applied state and, ahead of it, its own entries that are not
- * applied yet. Dropped when mastership ends; readers never see it. For the executor.
+ * The state against which the master validates commands: the applied state, overlaid with the
+ * master's own entries that are not applied yet. The overlay is discarded when mastership ends, and
+ * readers never see it. Confined to the group's executor.
  */
 final class Overlay {
     private final GroupState state;
     private final GroupStore store;
-    private final AheadMap<String, TopicSettings> topics = new AheadMap<>();
-    private final AheadMap<String, ConsumerGroupSettings> groups = new AheadMap<>();
-    private final AheadMap<QueueKey, Long> offsets = new AheadMap<>();
-    private final AheadMap<QueueKey, String> locks = new AheadMap<>();
-    private final AheadMap<QueueKey, Long> popNext = new AheadMap<>();
-    private final AheadMap<Delivered, PopDelivery> deliveries = new AheadMap<>();
+    private final UnappliedMap<String, TopicSettings> topics = new UnappliedMap<>();
+    private final UnappliedMap<String, ConsumerGroupSettings> groups = new UnappliedMap<>();
+    private final UnappliedMap<QueueKey, Long> offsets = new UnappliedMap<>();
+    private final UnappliedMap<QueueKey, String> locks = new UnappliedMap<>();
+    private final UnappliedMap<QueueKey, Long> popNext = new UnappliedMap<>();
+    private final UnappliedMap<DeliveryKey, PopDelivery> deliveries = new UnappliedMap<>();
 
-    /** By position of what waits: when it is due from now on; null when it is ended. */
-    private final AheadMap<Long, Due> pending = new AheadMap<>();
+    /**
+     * The new due time of each pending message, by its log position. A null value marks a message
+     * that has ended.
+     */
+    private final UnappliedMap<Long, DueEntry> pending = new UnappliedMap<>();
 
     private final Map<Long, QueueCursor> cursors = new HashMap<>();
-    private final Map<String, OpenTopic> openTopics = new HashMap<>();
+    private final Map<String, WritableTopic> openTopics = new HashMap<>();
     private final List<QueueCursor> touched = new ArrayList<>();
     private int lastTopicNumber;
 
-    private record Delivered(QueueKey queue, long offset) {
-        static Delivered of(PopReceipt receipt) {
-            return new Delivered(new QueueKey(receipt.group(), receipt.queue()), receipt.offset());
+    private record DeliveryKey(QueueKey queue, long offset) {
+        static DeliveryKey of(PopReceipt receipt) {
+            return new DeliveryKey(
+                    new QueueKey(receipt.group(), receipt.queue()), receipt.offset());
         }
     }
 
@@ -55,7 +60,7 @@ final class Overlay {
         return groups.contains(name) ? groups.get(name) : state.group(name);
     }
 
-    /** The offset that a consumer group has reached in a queue; null when it has none. */
+    /** Returns a consumer group's offset in a queue, or null if it has none. */
     @Nullable Long offset(QueueKey key) {
         return offsets.contains(key) ? offsets.get(key) : state.offset(key.group(), key.queue());
     }
@@ -69,7 +74,7 @@ final class Overlay {
         return found;
     }
 
-    /** Returns the POP retry topics that belong to a topic alone. */
+    /** Returns the POP retry topics that belong exclusively to the given topic. */
     List<TopicSettings> popRetryTopics(String topic) {
         String suffix = "+" + topic;
         return Stream.concat(
@@ -92,7 +97,7 @@ final class Overlay {
         return Math.max(store.queue(queue).nextOffset(), cursor == null ? 0 : cursor.next());
     }
 
-    /** The queues in which a consumer group may have an offset. */
+    /** Returns the queues in which a consumer group may have an offset. */
     Set<Long> queuesWithOffset(String group) {
         Set<Long> queues = new HashSet<>(state.offsets(group).keySet());
         for (QueueKey key : offsets.keys()) {
@@ -103,33 +108,39 @@ final class Overlay {
         return queues;
     }
 
-    /** The client that holds a queue's lock; null when none does. */
+    /** Returns the client that holds a queue's lock, or null if the queue is not locked. */
     @Nullable String lockOwner(QueueKey key) {
         return locks.contains(key) ? locks.get(key) : state.lockOwner(key);
     }
 
-    /** The first offset that POP has not given out yet; null when it has begun nowhere. */
+    /**
+     * Returns the first offset that POP has not delivered yet, or null if POP has no position in
+     * this queue.
+     */
     @Nullable Long popNext(QueueKey key) {
-        if (isPopAhead(key)) {
+        if (hasUnappliedPop(key)) {
             return popNext.get(key);
         }
         PopQueue queue = state.pops().find(key);
         return queue == null ? null : queue.next();
     }
 
-    /** Whether something that POP has given out of a queue is not applied yet. */
-    boolean isPopAhead(QueueKey key) {
+    /** Returns whether a queue has a POP delivery or reset that is not applied yet. */
+    boolean hasUnappliedPop(QueueKey key) {
         return popNext.contains(key);
     }
 
-    /** Whether what is decided on a delivery is not applied yet. */
-    boolean isDeliveryAhead(PopReceipt receipt) {
-        return deliveries.contains(Delivered.of(receipt));
+    /** Returns whether a delivery has a change that is not applied yet. */
+    boolean hasUnappliedDelivery(PopReceipt receipt) {
+        return deliveries.contains(DeliveryKey.of(receipt));
     }
 
-    /** The delivery that a receipt is for; null when it is settled or has got another time. */
+    /**
+     * Returns the delivery for a receipt, or null if the delivery is settled or now has a newer
+     * receipt.
+     */
     @Nullable PopDelivery delivery(PopReceipt receipt) {
-        Delivered key = Delivered.of(receipt);
+        DeliveryKey key = DeliveryKey.of(receipt);
         PopDelivery found;
         if (deliveries.contains(key)) {
             found = deliveries.get(key);
@@ -140,20 +151,22 @@ final class Overlay {
         return found != null && found.receipt().equals(receipt) ? found : null;
     }
 
-    /** Whether something is decided about what waits at a position that is not applied yet. */
-    boolean isPendingAhead(long position) {
+    /** Returns whether the pending message at a position has a change that is not applied yet. */
+    boolean hasUnappliedPending(long position) {
         return pending.contains(position);
     }
 
-    /** Whether what waits at a position was ended, by an entry that is not applied yet. */
+    /** Returns whether an unapplied entry has ended the pending message at a position. */
     boolean isEnded(long position) {
         return pending.contains(position) && pending.get(position) == null;
     }
 
-    /** When what waits is due, with what is not applied yet. */
-    Due due(Due applied) {
-        Due ahead = pending.get(applied.position());
-        return ahead == null ? applied : ahead;
+    /**
+     * Returns the due time of a pending message, including a rescheduling that is not applied yet.
+     */
+    DueEntry due(DueEntry applied) {
+        DueEntry unapplied = pending.get(applied.position());
+        return unapplied == null ? applied : unapplied;
     }
 
     int newTopicNumber() {
@@ -181,9 +194,13 @@ final class Overlay {
         popNext.put(key, next, position);
     }
 
-    /** A delivery is settled; or, with another receipt, goes on. */
+    /**
+     * Records a change to a delivery.
+     *
+     * @param next the new state of the delivery, or null if it is settled
+     */
     void putDelivery(PopReceipt receipt, @Nullable PopDelivery next, long position) {
-        deliveries.put(Delivered.of(receipt), next, position);
+        deliveries.put(DeliveryKey.of(receipt), next, position);
     }
 
     void putLockOwner(QueueKey key, @Nullable String owner, long position) {
@@ -191,28 +208,30 @@ final class Overlay {
     }
 
     /**
-     * @param due from now on; null when it is ended
+     * Records a change to a pending message.
+     *
+     * @param due the new due time, or null if the message has ended
      */
-    void putPending(long pendingPosition, @Nullable Due due, long position) {
+    void putPending(long pendingPosition, @Nullable DueEntry due, long position) {
         pending.put(pendingPosition, due, position);
     }
 
-    /** The topic ready for writing; null when there is none of that name. */
-    @Nullable OpenTopic open(String name) {
-        OpenTopic open = openTopics.get(name);
+    /** Returns the topic prepared for writing, or null if no topic has this name. */
+    @Nullable WritableTopic open(String name) {
+        WritableTopic open = openTopics.get(name);
         if (open == null) {
             TopicSettings settings = topic(name);
             if (settings == null) {
                 return null;
             }
-            open = new OpenTopic(settings);
+            open = new WritableTopic(settings);
             openTopics.put(settings.name(), open);
         }
         return open;
     }
 
-    /** The cursor of a queue, entered into this batch. */
-    QueueCursor cursor(OpenTopic topic, int queueId, long batchNumber) {
+    /** Returns the cursor of a queue, and records that the given batch writes to the queue. */
+    QueueCursor cursor(WritableTopic topic, int queueId, long batchNumber) {
         QueueCursor cursor = topic.queue(queueId);
         if (cursor == null) {
             long queue = topic.settings().queue(queueId);
@@ -227,8 +246,8 @@ final class Overlay {
         return cursor;
     }
 
-    /** The open batch is complete: the queues it writes to. */
-    long[] keepBatch() {
+    /** Finishes the open batch and returns the queues that it writes to. */
+    long[] finishBatch() {
         long[] queues = new long[touched.size()];
         for (int i = 0; i < queues.length; i++) {
             queues[i] = touched.get(i).queue();
@@ -237,7 +256,7 @@ final class Overlay {
         return queues;
     }
 
-    /** Takes back what the last batch did, which starts at this position. */
+    /** Rolls back the changes of the last batch, which starts at the given position. */
     void undoBatch(long position, long[] queues) {
         for (long queue : queues) {
             QueueCursor cursor = cursors.get(queue);
@@ -255,7 +274,7 @@ final class Overlay {
         openTopics.clear();
     }
 
-    /** Everything before this position is applied now. */
+    /** Drops the changes written before the given position, because they are now applied. */
     void applied(long endPosition) {
         topics.applied(endPosition);
         groups.applied(endPosition);
@@ -266,8 +285,8 @@ final class Overlay {
         pending.applied(endPosition);
     }
 
-    /** Forgets everything. */
-    void drop() {
+    /** Discards all unapplied changes and cached cursors. */
+    void clear() {
         topics.clear();
         groups.clear();
         offsets.clear();
@@ -282,7 +301,7 @@ final class Overlay {
     }
 
     boolean isSameOffset(QueueKey key, long offset) {
-        Long known = offset(key);
-        return offset < 0 ? known == null : Objects.equals(known, offset);
+        Long current = offset(key);
+        return offset < 0 ? current == null : Objects.equals(current, offset);
     }
 }

@@ -6,17 +6,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A message that waits in the log, for its time or for the end of its transaction: the body of a
- * {@code TIMER} or a {@code HALF}. Part of the disk format:
+ * A view of the body of a {@code TIMER} or {@code HALF} entry, which holds a scheduled or half
+ * message. Not thread-safe. The layout is part of the disk format:
  *
  * <pre>
- *  0 int64  due: when it is delivered, or when its producer is asked first, ms since 1970
- *  8 int64  immunity in ms (-1 without; of a TIMER always)
- * 16 text   the producer group of a HALF; empty in a TIMER
- *    ...    the message for its topic and queue, laid out as in {@link MessageEntry}; offset 0
+ *  0 int64  due time of the delivery or of the first transaction check, in ms since 1970
+ *  8 int64  immunity in ms; -1 if there is none, and always in a TIMER
+ * 16 text   producer group of a HALF; empty in a TIMER
+ * ...       the message for its topic and queue, laid out as in {@link MessageEntry}; offset 0
  * </pre>
- *
- * A view of the body it was read from; for one thread.
  */
 final class PendingMessage {
     private static final int IMMUNITY_AT = Long.BYTES;
@@ -33,18 +31,20 @@ final class PendingMessage {
 
     private final ByteBuffer body;
 
-    /** Where the message's entry body starts. */
+    /** Index in {@link #body} at which the embedded message entry starts. */
     private final int entryAt;
 
     /**
-     * @param body from its position to its limit, which stay
+     * Wraps an entry body.
+     *
+     * @param body read from its position to its limit, neither of which is changed
      */
     PendingMessage(ByteBuffer body) {
         this.body = body.slice();
         entryAt = TEXT_AT + Short.BYTES + this.body.getShort(TEXT_AT);
     }
 
-    /** What stands before the message takes at most. */
+    /** Returns the length of the fields that precede the message. */
     static int prefixLength(String producerGroup) {
         return TEXT_AT + EntryCodec.textLength(producerGroup);
     }
@@ -66,7 +66,7 @@ final class PendingMessage {
         return EntryCodec.text(body.duplicate().position(TEXT_AT));
     }
 
-    /** Hash of its first key; 0 without. */
+    /** Returns the hash of the message's first key, or 0 if it has no keys. */
     long firstKey() {
         return keyCount() == 0 ? 0 : body.getLong(entryAt + KEYS_AT);
     }
@@ -75,12 +75,12 @@ final class PendingMessage {
         return body.getShort(entryAt + KEY_COUNT_AT);
     }
 
-    /** Of the whole body. */
+    /** Returns the length of the entire entry body. */
     int length() {
         return body.limit();
     }
 
-    /** As stored, without a place in its queue. */
+    /** Returns the message in its stored format. It has no queue offset yet. */
     ByteBuffer message() {
         int at = messageAt();
         return body.slice(at, body.limit() - at);
@@ -90,31 +90,36 @@ final class PendingMessage {
         return entryAt + MessageEntry.prefixLength(keyCount());
     }
 
-    /** Its topic, and what is to be written into it. */
+    /** Decodes the message into its destination and a draft for delivery. */
     Content content() {
         long[] keys = new long[keyCount()];
         body.slice(entryAt + KEYS_AT, keys.length * Long.BYTES).asLongBuffer().get(keys);
-        return new Reading(message()).content(body.getInt(entryAt + TAGS_AT), keys);
+        return new Decoder(message()).content(body.getInt(entryAt + TAGS_AT), keys);
     }
 
     /**
-     * @param queueId as it was chosen when the message came
-     * @param length of the stored message
-     * @param draft shares the bytes of the body
+     * A decoded pending message.
+     *
+     * @param queueId the queue chosen when the message was sent
+     * @param length the length of the stored message
+     * @param draft the message to deliver, which shares its bytes with the entry body
      */
     record Content(String topic, int queueId, long storeTimeMs, int length, MessageDraft draft) {
 
-        /** As it goes to {@link Names#GIVEN_UP_TOPIC}: tells where it was to go. */
-        MessageDraft givenUp() {
-            byte[] whereTo =
+        /**
+         * Returns a draft for {@link Names#DISCARDED_HALF_TOPIC}, with the original topic and queue
+         * added as properties if they fit.
+         */
+        MessageDraft toDiscardedDraft() {
+            byte[] destination =
                     ("REAL_TOPIC" + NAME_END + topic + VALUE_END)
                             .concat("REAL_QID" + NAME_END + queueId + VALUE_END)
                             .getBytes(StandardCharsets.UTF_8);
-            ByteBuffer before = draft.properties();
-            ByteBuffer all = ByteBuffer.allocate(before.remaining() + whereTo.length);
-            all.put(before.duplicate()).put(whereTo).flip();
-            boolean isTooLong = all.limit() > Short.MAX_VALUE;
-            return new MessageDraft(draft.body(), isTooLong ? before : all)
+            ByteBuffer original = draft.properties();
+            ByteBuffer extended = ByteBuffer.allocate(original.remaining() + destination.length);
+            extended.put(original.duplicate()).put(destination).flip();
+            boolean isTooLong = extended.limit() > Short.MAX_VALUE;
+            return new MessageDraft(draft.body(), isTooLong ? original : extended)
                     .checked(draft.bodyCrc())
                     .flagged(draft.flag(), draft.systemFlag())
                     .born(draft.bornTimeMs(), draft.bornHost())
@@ -124,11 +129,14 @@ final class PendingMessage {
         }
     }
 
-    /** Reads a stored message field by field; flags tell how long the hosts are. */
-    private static final class Reading {
+    /**
+     * Decodes a stored message field by field. The system flag determines the length of the host
+     * fields.
+     */
+    private static final class Decoder {
         private final ByteBuffer in;
 
-        Reading(ByteBuffer message) {
+        Decoder(ByteBuffer message) {
             in = message;
         }
 
@@ -149,7 +157,8 @@ final class PendingMessage {
             skip(Long.BYTES);
             ByteBuffer messageBody = take(in.getInt());
             ByteBuffer topic = take(hasLongTopic ? in.getShort() : in.get());
-            // The length field overflowed in some retries that earlier releases stored.
+            // Ignore the properties length, because it overflowed in some retry messages that
+            // earlier releases stored.
             skip(Short.BYTES);
             ByteBuffer properties = take(in.remaining());
             MessageDraft draft =

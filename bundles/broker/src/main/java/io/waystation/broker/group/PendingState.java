@@ -16,26 +16,31 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
- * The messages that wait in the log, for their time or for the end of their transaction, as far as
- * that is applied. However many they are, they are in the state table, by time and by position; in
- * memory are only the first ones. Those in a part of the log that goes are copied into the table
- * before. For the executor.
+ * The applied state of the pending (scheduled and half) messages. The state table indexes all of
+ * them by due time and by position; only the earliest are kept in memory. Before a part of the log
+ * is trimmed, its pending messages are copied into the table. Confined to the group's executor.
  */
 final class PendingState {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final GroupStore store;
     private final DueWindow timers;
     private final DueWindow halves;
 
-    /** Ended by the record that is being applied: the table still has them. */
-    private final Set<Long> endedNow = new HashSet<>();
+    /**
+     * Positions of the messages ended by the record being applied. The state table still contains
+     * them.
+     */
+    private final Set<Long> endedInRecord = new HashSet<>();
 
     private long copiedTo;
     private long copiedBytes;
 
-    /** Something that waits. */
-    record Waiting(byte letter, Due due, int length) {}
+    /**
+     * The index entry of a pending message: its key prefix (timer or half), due time and body
+     * length.
+     */
+    record IndexEntry(byte prefix, DueEntry due, int length) {}
 
     PendingState(GroupStore store) {
         this.store = store;
@@ -58,24 +63,27 @@ final class PendingState {
         return halves;
     }
 
-    /** What waits at a position; null when nothing does, or no longer. */
-    @Nullable Waiting at(long position) {
+    /**
+     * Returns the index entry of the pending message at a position, or null if no message is
+     * pending there.
+     */
+    @Nullable IndexEntry at(long position) {
         byte[] value = store.state().get(StateKeys.retained(false, position));
-        return value == null ? null : waiting(position, value);
+        return value == null ? null : decodeIndexEntry(position, value);
     }
 
-    /** Checks of a half so far. */
-    long checks(Due due) {
+    /** Returns the number of transaction checks made so far for a half message. */
+    long checks(DueEntry due) {
         byte[] value = store.state().get(StateKeys.due(StateKeys.HALF, due));
         return value == null ? 0 : StateKeys.number(value, Integer.BYTES);
     }
 
     /**
-     * The timer that is due at a time and whose message has this first key; null when there is
+     * Returns the scheduled message with the given due time and first key hash, or null if there is
      * none.
      */
-    @Nullable Due timer(long timeMs, long firstKey) {
-        AtomicReference<Due> found = new AtomicReference<>();
+    @Nullable DueEntry timer(long timeMs, long firstKey) {
+        AtomicReference<DueEntry> found = new AtomicReference<>();
         byte[] prefix =
                 ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.TIMER).putLong(timeMs).array();
         store.state()
@@ -93,44 +101,46 @@ final class PendingState {
     }
 
     /**
-     * The message that waits at a position, copied.
+     * Returns a copy of the pending message at a position.
      *
-     * @return null when it is lost: its part of the log was damaged
+     * @return null if the message is lost because its part of the log was damaged
      */
-    @Nullable PendingMessage message(byte letter, long position) {
+    @Nullable PendingMessage message(byte prefix, long position) {
         byte @Nullable [] body =
                 position < copiedTo
                         ? store.state().get(StateKeys.retained(true, position))
-                        : read(letter, position);
+                        : read(prefix, position);
         return body == null || body.length == 0 ? null : new PendingMessage(ByteBuffer.wrap(body));
     }
 
-    /** Bytes of the log that are kept beyond its retention. */
+    /** Returns the total size of the pending messages that were copied out of the trimmed log. */
     long copiedBytes() {
         return copiedBytes;
     }
 
     /**
-     * How far the log can go towards a position in one step.
+     * Returns how far one trim can advance towards the given position, given the pending messages
+     * that it must copy.
      *
-     * @param bytesMax to be copied for it, unless a single message is larger
-     * @param quotaBytes that all copies can take
+     * @param bytesMax the maximum number of bytes to copy in this trim, unless a single message is
+     *     larger
+     * @param quotaBytes the maximum total size of all copies
      */
     long trimLimit(long position, long bytesMax, long quotaBytes) {
         long[] limit = {position, 0};
-        scanWaiting(
+        scanIndex(
                 copiedTo,
-                waiting -> {
-                    long at = waiting.due().position();
+                indexEntry -> {
+                    long at = indexEntry.due().position();
                     boolean isFirst = limit[1] == 0;
-                    limit[1] += waiting.length();
-                    boolean isTooMuch =
+                    limit[1] += indexEntry.length();
+                    boolean exceedsLimit =
                             (limit[1] > bytesMax && !isFirst)
                                     || copiedBytes + limit[1] > quotaBytes;
-                    if (isTooMuch) {
+                    if (exceedsLimit) {
                         limit[0] = Math.min(position, at);
                     }
-                    return !isTooMuch && at < position;
+                    return !exceedsLimit && at < position;
                 });
         return limit[0];
     }
@@ -148,82 +158,86 @@ final class PendingState {
     }
 
     /**
-     * All entries of a record are applied.
+     * Finishes applying a record, after all its entries are applied.
      *
-     * @param trimPosition where the log may start now; -1 when the record says nothing of it
+     * @param trimPosition the position to which the record trims the log, or -1 if it contains no
+     *     trim
      */
     void finish(long trimPosition, StateChanges changes) {
         if (trimPosition > copiedTo) {
             copy(trimPosition, changes);
         }
-        endedNow.clear();
+        endedInRecord.clear();
     }
 
     private void add(BatchRecord.Entries entry, StateChanges changes) {
         PendingMessage message = new PendingMessage(entry.body());
         boolean isHalf = entry.kind() == EntryKind.HALF;
-        byte letter = isHalf ? StateKeys.HALF : StateKeys.TIMER;
+        byte prefix = isHalf ? StateKeys.HALF : StateKeys.TIMER;
         int length = entry.body().remaining();
-        Due due = new Due(message.dueMs(), entry.position());
-        put(new Waiting(letter, due, length), isHalf ? 0 : message.firstKey(), changes);
+        DueEntry due = new DueEntry(message.dueMs(), entry.position());
+        put(new IndexEntry(prefix, due, length), isHalf ? 0 : message.firstKey(), changes);
     }
 
-    private void put(Waiting waiting, long detail, StateChanges changes) {
-        Due due = waiting.due();
+    private void put(IndexEntry indexEntry, long detail, StateChanges changes) {
+        DueEntry due = indexEntry.due();
         changes.putNew(
-                StateKeys.due(waiting.letter(), due),
+                StateKeys.due(indexEntry.prefix(), due),
                 ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
-                        .putInt(waiting.length())
+                        .putInt(indexEntry.length())
                         .putLong(detail)
                         .array());
         changes.putNew(
                 StateKeys.retained(false, due.position()),
                 ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES)
-                        .put(waiting.letter())
+                        .put(indexEntry.prefix())
                         .putLong(due.timeMs())
-                        .putInt(waiting.length())
+                        .putInt(indexEntry.length())
                         .array());
-        window(waiting.letter()).add(due);
+        window(indexEntry.prefix()).add(due);
     }
 
-    private void end(byte letter, ByteBuffer body, StateChanges changes) {
-        Due due = new Due(body.getLong(), body.getLong());
+    private void end(byte prefix, ByteBuffer body, StateChanges changes) {
+        DueEntry due = new DueEntry(body.getLong(), body.getLong());
         long position = due.position();
-        window(letter).remove(due);
-        changes.delete(StateKeys.due(letter, due));
+        window(prefix).remove(due);
+        changes.delete(StateKeys.due(prefix, due));
         changes.delete(StateKeys.retained(false, position));
         if (position < copiedTo) {
-            Waiting waiting = at(position);
-            copiedBytes -= waiting == null ? 0 : waiting.length();
+            IndexEntry indexEntry = at(position);
+            copiedBytes -= indexEntry == null ? 0 : indexEntry.length();
             changes.delete(StateKeys.retained(true, position));
             putSummary(changes);
         }
-        endedNow.add(position);
+        endedInRecord.add(position);
     }
 
     private void check(ByteBuffer body, StateChanges changes) {
-        Due before = new Due(body.getLong(), body.getLong());
-        Due after = new Due(body.getLong(), before.position());
+        DueEntry before = new DueEntry(body.getLong(), body.getLong());
+        DueEntry after = new DueEntry(body.getLong(), before.position());
         long checks = body.getLong();
         halves.remove(before);
         changes.delete(StateKeys.due(StateKeys.HALF, before));
         changes.delete(StateKeys.retained(false, before.position()));
-        put(new Waiting(StateKeys.HALF, after, body.getInt()), checks, changes);
+        put(new IndexEntry(StateKeys.HALF, after, body.getInt()), checks, changes);
     }
 
-    /** What waits before a position is copied: the log will not have it any more. */
+    /**
+     * Copies the pending messages before a position into the state table, because the log is about
+     * to be trimmed there.
+     */
     private void copy(long position, StateChanges changes) {
-        scanWaiting(
+        scanIndex(
                 copiedTo,
-                waiting -> {
-                    long at = waiting.due().position();
+                indexEntry -> {
+                    long at = indexEntry.due().position();
                     if (at >= position) {
                         return false;
                     }
-                    if (!endedNow.contains(at)) {
-                        byte[] body = read(waiting.letter(), at);
-                        changes.put(StateKeys.retained(true, at), body == null ? NOTHING : body);
-                        copiedBytes += waiting.length();
+                    if (!endedInRecord.contains(at)) {
+                        byte[] body = read(indexEntry.prefix(), at);
+                        changes.put(StateKeys.retained(true, at), body == null ? EMPTY : body);
+                        copiedBytes += indexEntry.length();
                     }
                     return true;
                 });
@@ -237,8 +251,8 @@ final class PendingState {
                 ByteBuffer.allocate(2 * Long.BYTES).putLong(copiedTo).putLong(copiedBytes).array());
     }
 
-    private byte @Nullable [] read(byte letter, long position) {
-        int kind = letter == StateKeys.HALF ? EntryKind.HALF : EntryKind.TIMER;
+    private byte @Nullable [] read(byte prefix, long position) {
+        int kind = prefix == StateKeys.HALF ? EntryKind.HALF : EntryKind.TIMER;
         AtomicReference<byte[]> read = new AtomicReference<>();
         try {
             store.finder().entryAt(position, kind, body -> read.set(GroupState.bytes(body)));
@@ -246,26 +260,27 @@ final class PendingState {
             if (e.category() != WaystationException.Category.ERROR) {
                 throw e;
             }
-            // Damaged: the others go on. Whoever ends the message says that it is lost.
+            // A damaged message must not block the others. Its loss is reported when it is
+            // delivered or its transaction ends.
         }
         return read.get();
     }
 
-    private void scanWaiting(long fromPosition, Predicate<Waiting> visitor) {
+    private void scanIndex(long fromPosition, Predicate<IndexEntry> visitor) {
         StateTable table = store.state();
         table.scan(
                 new byte[] {StateKeys.RETAINED, 0},
                 StateKeys.retained(false, fromPosition),
-                (key, value) -> visitor.test(waiting(StateKeys.number(key, 2), value)));
+                (key, value) -> visitor.test(decodeIndexEntry(StateKeys.number(key, 2), value)));
     }
 
-    private static Waiting waiting(long position, byte[] value) {
+    private static IndexEntry decodeIndexEntry(long position, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        byte letter = in.get();
-        return new Waiting(letter, new Due(in.getLong(), position), in.getInt());
+        byte prefix = in.get();
+        return new IndexEntry(prefix, new DueEntry(in.getLong(), position), in.getInt());
     }
 
-    private DueWindow window(byte letter) {
-        return letter == StateKeys.HALF ? halves : timers;
+    private DueWindow window(byte prefix) {
+        return prefix == StateKeys.HALF ? halves : timers;
     }
 }

@@ -1,6 +1,6 @@
 package io.waystation.broker.group;
 
-import io.waystation.broker.group.PendingState.Waiting;
+import io.waystation.broker.group.PendingState.IndexEntry;
 import io.waystation.broker.group.Refusal.Reason;
 import io.waystation.broker.group.retention.ClockGuard;
 import io.waystation.spi.env.NodeClock;
@@ -12,16 +12,16 @@ import io.waystation.spi.log.EntryKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of messages that wait: delivers those that are due, recalls, ends
- * transactions and has producers asked about them. What becomes of one is written in the same
- * record as that it waits no longer. The public methods may be called from any thread, all others
- * are for the executor.
+ * Processes scheduled and half messages on the master: delivers and recalls scheduled messages,
+ * ends transactions and issues transaction checks. A message's outcome and the entry that ends its
+ * pending state are written in the same record. The public methods are thread-safe; all others are
+ * confined to the group's executor.
  */
 public final class PendingWriter {
     private static final int END_LENGTH = 2 * Long.BYTES;
     private static final int CHECK_LENGTH = 4 * Long.BYTES + Integer.BYTES;
 
-    /** The protocol's flags of a transaction, in a message's system flag. */
+    /** The mask of the protocol's transaction bits in a message's system flag. */
     static final int TRANSACTION_MASK = 0xC;
 
     static final int TRANSACTION_COMMIT = 0x8;
@@ -35,12 +35,12 @@ public final class PendingWriter {
     private final NodeClock clock;
     private final ClockGuard clockGuard;
     private final GroupEvents events;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
     private final DueRunner timers;
     private final DueRunner checks;
-    private final AbsentProducers absent = new AbsentProducers();
+    private final ParkedHalfMessages parked = new ParkedHalfMessages();
 
-    /** What it works with, all of one group. */
+    /** The components of the group that this writer depends on. */
     record Parts(
             PendingState state,
             Overlay overlay,
@@ -55,7 +55,7 @@ public final class PendingWriter {
             ClockGuard clockGuard,
             SerialExecutor executor,
             NodeClock clock,
-            Posts posts) {
+            CommandDispatcher dispatcher) {
         this.state = parts.state;
         this.overlay = parts.overlay;
         this.pipeline = parts.pipeline;
@@ -65,70 +65,69 @@ public final class PendingWriter {
         this.rules = rules;
         this.clock = clock;
         this.clockGuard = clockGuard;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
         timers = new DueRunner(state.timers(), parts, executor, clock, this::deliver, this::wake);
         checks = new DueRunner(state.halves(), parts, executor, clock, this::check, this::wake);
     }
 
     /**
-     * Keeps a message from being delivered that waits for its time; refused as {@code OVER} when
-     * none does.
+     * Cancels a scheduled message. Refused with {@code OVER} if no such message is pending.
      *
-     * @param deliverAtMs as it was sent with
-     * @param firstKey {@link KeyHash} of the first key that it was sent with
+     * @param deliverAtMs the delivery time with which the message was sent
+     * @param firstKey the {@link KeyHash} of the message's first key
      */
     public void recall(long deliverAtMs, long firstKey, Completion completion) {
-        posts.post(() -> doRecall(deliverAtMs, firstKey, completion), completion::refused);
+        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion::refused);
     }
 
-    /** Ends a transaction; refused as {@code OVER} when it was ended before. */
+    /** Commits or rolls back a transaction. Refused with {@code OVER} if it has already ended. */
     public void endTransaction(TransactionEnd end, Completion completion) {
-        posts.post(() -> doEnd(end, completion), completion::refused);
+        dispatcher.post(() -> doEnd(end, completion), completion::refused);
     }
 
-    /** Mastership begins. */
+    /** Starts deliveries and transaction checks when this node becomes master. */
     void start() {
         timers.start();
         checks.start();
     }
 
-    /** Mastership ends. */
+    /** Clears the parked half messages when mastership ends. */
     void stop() {
-        absent.clear();
+        parked.clear();
     }
 
-    /** Something was applied. */
-    void look() {
-        timers.look();
-        checks.look();
+    /** Schedules a round if the records just applied added a new earliest pending message. */
+    void wakeIfNewEarliest() {
+        timers.wakeIfNewEarliest();
+        checks.wakeIfNewEarliest();
     }
 
-    /** About once a second. */
+    /** Resumes parked half messages and processes due ones. Called about once a second. */
     void tick() {
-        posts.post(
+        dispatcher.post(
                 () -> {
-                    takeBack();
-                    work();
+                    resumeParked();
+                    processDue();
                 },
                 refusal -> {});
     }
 
-    /** Does what is due, soon, if this node is master. */
+    /** Schedules the processing of due messages if this node is master. */
     private void wake() {
-        posts.post(this::work, refusal -> {});
+        dispatcher.post(this::processDue, refusal -> {});
     }
 
-    private void work() {
+    private void processDue() {
         if (!sends.isDiskFull()) {
-            timers.work();
-            checks.work();
+            timers.processDue();
+            checks.processDue();
         }
     }
 
     // --- timers
 
     private void doRecall(long deliverAtMs, long firstKey, Completion completion) {
-        Due due = state.timer(deliverAtMs, firstKey);
+        DueEntry due = state.timer(deliverAtMs, firstKey);
         if (due == null || overlay.isEnded(due.position())) {
             completion.refused(
                     new Refusal(
@@ -137,22 +136,23 @@ public final class PendingWriter {
             return;
         }
         if (due.timeMs() <= pipeline.open(END_LENGTH).storeTimeMs()) {
-            // After another message in one record, RecordMessages would take it for a delivery.
+            // Start a new record. If this recall followed a message in the same record,
+            // RecordMessages would mistake it for a delivery.
             pipeline.seal();
         }
         writeEnd(pipeline.open(END_LENGTH), EntryKind.TIMER_END, due);
         pipeline.complete(completion);
     }
 
-    private long deliver(Due due) {
+    private long deliver(DueEntry due) {
         PendingMessage message = read(StateKeys.TIMER, due.position());
         if (message == null) {
-            return DueRunner.Action.IMPOSSIBLE;
+            return DueRunner.Action.SKIPPED;
         }
         PendingMessage.Content content = message.content();
         BatchBuilder batch = open(content);
-        OpenTopic topic = overlay.open(content.topic());
-        // A topic that was deleted has no messages any more: neither those that wait.
+        WritableTopic topic = overlay.open(content.topic());
+        // If the topic was deleted, its scheduled messages are dropped too.
         if (topic != null) {
             deliver(batch, topic, content);
         }
@@ -163,12 +163,12 @@ public final class PendingWriter {
     // --- transactions
 
     private void doEnd(TransactionEnd command, Completion completion) {
-        Waiting half = state.at(command.position());
-        boolean isOver =
+        IndexEntry half = state.at(command.position());
+        boolean hasEnded =
                 half == null
-                        || half.letter() != StateKeys.HALF
+                        || half.prefix() != StateKeys.HALF
                         || overlay.isEnded(command.position());
-        PendingMessage message = isOver ? null : read(StateKeys.HALF, command.position());
+        PendingMessage message = hasEnded ? null : read(StateKeys.HALF, command.position());
         if (half == null || message == null || !command.matches().test(message.message())) {
             completion.refused(
                     new Refusal(
@@ -179,13 +179,13 @@ public final class PendingWriter {
             return;
         }
         PendingMessage.Content content = message.content();
-        Refusal refusal = problemOf(command, message, content);
+        Refusal refusal = validate(command, message, content);
         if (refusal != null) {
             completion.refused(refusal);
             return;
         }
         BatchBuilder batch = open(content);
-        OpenTopic topic = overlay.open(content.topic());
+        WritableTopic topic = overlay.open(content.topic());
         if (command.isCommit()) {
             if (topic == null) {
                 completion.refused(
@@ -203,7 +203,7 @@ public final class PendingWriter {
         pipeline.complete(completion);
     }
 
-    private @Nullable Refusal problemOf(
+    private @Nullable Refusal validate(
             TransactionEnd command, PendingMessage message, PendingMessage.Content content) {
         if (!message.producerGroup().equals(command.producerGroup())) {
             return new Refusal(
@@ -225,7 +225,7 @@ public final class PendingWriter {
         boolean isLate =
                 message.immunityMs() >= 0
                         && clock.wallMs() - content.storeTimeMs() > message.immunityMs();
-        return isLate && !command.isAnswer()
+        return isLate && !command.isCheckResponse()
                 ? new Refusal(
                         Reason.OVER,
                         "the transaction's immunity time has expired; a transaction check will"
@@ -233,57 +233,65 @@ public final class PendingWriter {
                 : null;
     }
 
-    /** A producer is asked, if somebody is there; too often or too late: the message goes aside. */
-    private long check(Due due) {
+    /**
+     * Issues a transaction check for a due half message, or parks the message if no producer is
+     * connected. A message that exceeds the check limit or the age limit is moved to {@link
+     * Names#DISCARDED_HALF_TOPIC} instead.
+     */
+    private long check(DueEntry due) {
         PendingMessage message = read(StateKeys.HALF, due.position());
         if (message == null) {
-            return DueRunner.Action.IMPOSSIBLE;
+            return DueRunner.Action.SKIPPED;
         }
         PendingMessage.Content content = message.content();
         long nowMs = clockGuard.poll();
-        long before = state.checks(due);
+        long checksSoFar = state.checks(due);
         boolean isTooOld =
                 !clockGuard.isPaused() && nowMs - content.storeTimeMs() > rules.ageMsMax();
-        if (before >= rules.checksMax() || isTooOld) {
-            giveUp(due, content);
+        if (checksSoFar >= rules.checksMax() || isTooOld) {
+            discard(due, content);
             return content.length();
         }
         String producerGroup = message.producerGroup();
-        boolean isAsked = events.mayAsk(producerGroup);
-        Due end = new Due(content.storeTimeMs() + rules.ageMsMax(), due.position());
-        if (!isAsked && absent.add(producerGroup, end)) {
+        boolean hasProducer = events.mayAsk(producerGroup);
+        DueEntry end = new DueEntry(content.storeTimeMs() + rules.ageMsMax(), due.position());
+        if (!hasProducer && parked.add(producerGroup, end)) {
             state.halves().remove(due);
             return content.length();
         }
-        Due next = new Due(nowMs + rules.intervalMs(), due.position());
+        DueEntry next = new DueEntry(nowMs + rules.intervalMs(), due.position());
         BatchBuilder batch = pipeline.open(CHECK_LENGTH);
         long position = batch.nextPosition();
         batch.beginEntry(EntryKind.HALF_CHECK, EntryCodec.VERSION, CHECK_LENGTH)
                 .putLong(due.timeMs())
                 .putLong(due.position())
                 .putLong(next.timeMs())
-                .putLong(before + (isAsked ? 1 : 0))
+                .putLong(checksSoFar + (hasProducer ? 1 : 0))
                 .putInt(message.length());
         batch.endEntry();
         overlay.putPending(due.position(), next, position);
-        if (isAsked) {
-            ask(new TransactionCheck(producerGroup, due.position(), message.message()));
+        if (hasProducer) {
+            sendCheckAfterCommit(
+                    new TransactionCheck(producerGroup, due.position(), message.message()));
         }
         return content.length();
     }
 
-    /** Half messages are due again whose producers are there again, or that are too old by now. */
-    private void takeBack() {
+    /**
+     * Makes parked half messages due again if their producer group has reconnected or they have
+     * expired.
+     */
+    private void resumeParked() {
         long nowMs = clockGuard.poll();
-        for (Due end : absent.take(events::mayAsk, clockGuard.isPaused() ? 0 : nowMs)) {
-            Waiting half = state.at(end.position());
+        for (DueEntry end : parked.takeReady(events::mayAsk, clockGuard.isPaused() ? 0 : nowMs)) {
+            IndexEntry half = state.at(end.position());
             if (half != null) {
                 state.halves().add(half.due());
             }
         }
     }
 
-    private void ask(TransactionCheck check) {
+    private void sendCheckAfterCommit(TransactionCheck check) {
         pipeline.complete(
                 new Completion() {
                     @Override
@@ -293,50 +301,54 @@ public final class PendingWriter {
 
                     @Override
                     public void refused(Refusal refusal) {
-                        // The next check is the next master's.
+                        // The check was not recorded, so it is repeated later, possibly by the next
+                        // master.
                     }
                 });
     }
 
-    private void giveUp(Due due, PendingMessage.Content content) {
+    private void discard(DueEntry due, PendingMessage.Content content) {
         BatchBuilder batch = open(content);
-        OpenTopic topic = overlay.open(Names.GIVEN_UP_TOPIC);
+        WritableTopic topic = overlay.open(Names.DISCARDED_HALF_TOPIC);
         if (topic == null) {
-            TopicSettings made = topics.internal(Names.GIVEN_UP_TOPIC);
-            topics.write(batch, made, false);
-            topic = new OpenTopic(made);
+            TopicSettings created = topics.internal(Names.DISCARDED_HALF_TOPIC);
+            topics.write(batch, created, false);
+            topic = new WritableTopic(created);
         }
-        sends.deliver(batch, topic, 0, content.givenUp());
+        sends.deliver(batch, topic, 0, content.toDiscardedDraft());
         writeEnd(batch, EntryKind.HALF_END, due);
     }
 
-    // --- both
+    // --- shared by timers and transactions
 
-    private @Nullable PendingMessage read(byte letter, long position) {
-        PendingMessage message = state.message(letter, position);
+    private @Nullable PendingMessage read(byte prefix, long position) {
+        PendingMessage message = state.message(prefix, position);
         if (message == null) {
             events.onUnreadable(position);
         }
         return message;
     }
 
-    /** Room for the message, for its topic if that has to be made, and for the end. */
+    /**
+     * Returns a batch with space for the message, its end entry and a topic that may have to be
+     * created.
+     */
     private BatchBuilder open(PendingMessage.Content content) {
         sends.account(content.length());
         return pipeline.open(
                 content.length()
                         + MessageEncoder.FIXED_LENGTH_MAX
-                        + TopicWriter.length(Names.GIVEN_UP_TOPIC)
+                        + TopicWriter.length(Names.DISCARDED_HALF_TOPIC)
                         + 3 * BatchRecord.ENTRY_HEADER_LENGTH
                         + END_LENGTH);
     }
 
-    private void deliver(BatchBuilder batch, OpenTopic topic, PendingMessage.Content content) {
+    private void deliver(BatchBuilder batch, WritableTopic topic, PendingMessage.Content content) {
         int queueId = content.queueId() % topic.settings().writeQueues();
         sends.deliver(batch, topic, queueId, content.draft());
     }
 
-    private void writeEnd(BatchBuilder batch, int kind, Due due) {
+    private void writeEnd(BatchBuilder batch, int kind, DueEntry due) {
         long position = batch.nextPosition();
         batch.beginEntry(kind, EntryCodec.VERSION, END_LENGTH)
                 .putLong(due.timeMs())

@@ -11,7 +11,7 @@ final class PeriodicTasks {
     private static final int TICKS_PER_RETENTION = 10;
 
     private final SerialExecutor executor;
-    private final Participation participation;
+    private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final Parts parts;
     private int ticks;
@@ -19,18 +19,18 @@ final class PeriodicTasks {
     /** The parts of the group that have periodic work. */
     record Parts(
             SiteGate site,
-            Pops pops,
+            PopService pops,
             DiskGuard disk,
             RetentionWriter retention,
             PendingWriter pending) {}
 
     PeriodicTasks(
             SerialExecutor executor,
-            Participation participation,
+            ReplicaLifecycle lifecycle,
             CommandQueue commands,
             Parts parts) {
         this.executor = executor;
-        this.participation = participation;
+        this.lifecycle = lifecycle;
         this.commands = commands;
         this.parts = parts;
     }
@@ -40,24 +40,24 @@ final class PeriodicTasks {
     }
 
     private void tick() {
-        if (participation.isStopped()) {
+        if (lifecycle.isStopped()) {
             return;
         }
         try {
             runPeriodicTasks();
         } finally {
-            // Timers and retention must outlive a task that fails.
+            // Always reschedule, so that one failing task does not stop timers and retention.
             executor.schedule(TICK_NS, this::tick);
         }
     }
 
     private void runPeriodicTasks() {
-        participation.look();
+        lifecycle.poll();
         parts.site.update();
         parts.site.checkProgress();
-        participation.obey();
+        lifecycle.applyDecision();
         parts.pops.tick();
-        parts.disk.look();
+        parts.disk.poll();
         ticks++;
         if (ticks % TICKS_PER_RETENTION == 0 || parts.retention.isUrgent()) {
             commands.run(parts.retention::check, refusal -> {});

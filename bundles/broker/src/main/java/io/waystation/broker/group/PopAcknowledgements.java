@@ -11,20 +11,21 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Acknowledgements on their way into the log. A client may tell each message apart, and to wake the
- * group's thread and to force the log for each costs more than all the rest: where many come, they
- * wait for each other for a moment. Those that come alone do not wait.
+ * Batches POP acknowledgements before they are written to the log. A client may acknowledge each
+ * message separately, and waking the group's thread and fsyncing the log for each would dominate
+ * the cost of consumption. Under load, acknowledgements therefore linger briefly; an isolated one
+ * is written immediately.
  */
 final class PopAcknowledgements {
-    /** So long do they wait where many come. */
-    private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** How long acknowledgements linger under load. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** So many in one step are many. */
-    private static final int MANY = 8;
+    /** The number of acknowledgements per flush from which the following ones linger. */
+    private static final int LINGER_THRESHOLD = 8;
 
-    private static final int WAITING_MAX = 65_536;
+    private static final int QUEUED_MAX = 65_536;
 
-    /** Of one entry; a single acknowledgement may have more. */
+    /** Maximum number of receipts per log entry, unless a single acknowledgement has more. */
     private static final int RECEIPTS_MAX = 4_096;
 
     private static final Refusal BUSY =
@@ -33,80 +34,91 @@ final class PopAcknowledgements {
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final SerialExecutor executor;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
 
-    /** What has come; guarded by itself. */
-    private final List<Acknowledgement> waiting = new ArrayList<>();
+    /** The acknowledgements received but not yet taken for writing. Guarded by its own monitor. */
+    private final List<Acknowledgement> queued = new ArrayList<>();
 
-    /** What is written now. For the executor. */
+    /** The acknowledgements being written. Confined to the group's executor. */
     private final Queue<Acknowledgement> writing = new ArrayDeque<>();
 
-    /** Whether {@link #look} will run; guarded by {@link #waiting}. */
-    private boolean isLookDue;
+    /** True while a call to {@link #flush} is scheduled. Guarded by {@link #queued}. */
+    private boolean isFlushScheduled;
 
-    /** How many were written since the last look. For the executor. */
+    /**
+     * The number of acknowledgements written since the last flush. Confined to the group's
+     * executor.
+     */
     private int written;
 
     /**
-     * A consumer is done with messages.
+     * A consumer's acknowledgement of one or more deliveries.
      *
-     * @param group of all receipts
-     * @param reply takes how many were not settled before
+     * @param group the consumer group of all receipts
+     * @param reply receives the number of deliveries that this acknowledgement settled
      */
     record Acknowledgement(String group, List<PopReceipt> receipts, Reply<Integer> reply) {}
 
     PopAcknowledgements(
-            Overlay overlay, BatchPipeline pipeline, SerialExecutor executor, Posts posts) {
+            Overlay overlay,
+            BatchPipeline pipeline,
+            SerialExecutor executor,
+            CommandDispatcher dispatcher) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.executor = executor;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
     }
 
-    /** Any thread. */
+    /**
+     * Queues an acknowledgement, or refuses it with {@code BUSY} if the queue is full. Thread-safe.
+     */
     void add(Acknowledgement acknowledgement) {
-        boolean isTaken;
+        boolean isAccepted;
         boolean isFirst;
-        synchronized (waiting) {
-            isTaken = waiting.size() < WAITING_MAX;
-            isFirst = isTaken && !isLookDue;
-            if (isTaken) {
-                waiting.add(acknowledgement);
-                isLookDue = true;
+        synchronized (queued) {
+            isAccepted = queued.size() < QUEUED_MAX;
+            isFirst = isAccepted && !isFlushScheduled;
+            if (isAccepted) {
+                queued.add(acknowledgement);
+                isFlushScheduled = true;
             }
         }
-        if (!isTaken) {
+        if (!isAccepted) {
             acknowledgement.reply.refused(BUSY);
         } else if (isFirst) {
-            postLook();
+            postFlush();
         }
     }
 
-    private void postLook() {
-        posts.post(this::look, this::refuse);
+    private void postFlush() {
+        dispatcher.post(this::flush, this::refuse);
     }
 
-    private void look() {
+    private void flush() {
         if (written == 0) {
             write();
         }
-        boolean areMany = written >= MANY;
+        boolean shouldLinger = written >= LINGER_THRESHOLD;
         written = 0;
         boolean isDue;
-        synchronized (waiting) {
-            isDue = areMany || !waiting.isEmpty();
-            isLookDue = isDue;
+        synchronized (queued) {
+            isDue = shouldLinger || !queued.isEmpty();
+            isFlushScheduled = isDue;
         }
-        if (areMany) {
-            executor.schedule(STEP_NS, this::postLook);
+        if (shouldLinger) {
+            executor.schedule(LINGER_NS, this::postFlush);
         } else if (isDue) {
-            postLook();
+            postFlush();
         }
     }
 
-    /** Writes what has come, before anything that is decided after it. For the executor. */
+    /**
+     * Writes all queued acknowledgements. Call it on the group's executor, before any command that
+     * depends on them.
+     */
     void write() {
-        writing.addAll(take());
+        writing.addAll(takeQueued());
         written += writing.size();
         if (pipeline.isFull()) {
             refuseAll(writing, BUSY);
@@ -116,7 +128,10 @@ final class PopAcknowledgements {
         }
     }
 
-    /** One entry for those in front that are of one group. */
+    /**
+     * Writes one entry for the consecutive acknowledgements of one consumer group at the head of
+     * the queue.
+     */
     private void writeGroup(String group) {
         int requests = 0;
         int receipts = 0;
@@ -128,7 +143,8 @@ final class PopAcknowledgements {
             requests++;
             receipts += next.receipts.size();
         }
-        // They are still in the queue when this ends mastership, and are refused with it.
+        // Opening a batch can end the mastership. The acknowledgements are still queued at this
+        // point, so stop() refuses them.
         BatchBuilder batch = pipeline.open(PopCodec.receiptsLength(group, receipts));
         long position = batch.nextPosition();
         List<PopReceipt> settled = new ArrayList<>(receipts);
@@ -137,13 +153,14 @@ final class PopAcknowledgements {
             int before = settled.size();
             for (PopReceipt receipt : next.receipts) {
                 if (overlay.delivery(receipt) != null) {
-                    // At once: one that comes twice is not known the second time.
+                    // Update the overlay immediately, so that a duplicate receipt is not settled
+                    // twice.
                     overlay.putDelivery(receipt, null, position);
                     settled.add(receipt);
                 }
             }
             if (settled.size() == before) {
-                next.reply.refused(PopWriter.UNKNOWN);
+                next.reply.refused(PopWriter.RECEIPT_UNKNOWN);
             } else {
                 pipeline.complete(next.reply.with(settled.size() - before));
             }
@@ -153,18 +170,18 @@ final class PopAcknowledgements {
         }
     }
 
-    /** Mastership ends. */
+    /** Refuses all queued acknowledgements when mastership ends. */
     void stop(Refusal refusal) {
-        writing.addAll(take());
+        writing.addAll(takeQueued());
         refuseAll(writing, refusal);
     }
 
-    /** There was no look. */
+    /** Refuses the queued acknowledgements after the flush task itself was refused. */
     private void refuse(Refusal refusal) {
         Queue<Acknowledgement> refused;
-        synchronized (waiting) {
-            refused = take();
-            isLookDue = false;
+        synchronized (queued) {
+            refused = takeQueued();
+            isFlushScheduled = false;
         }
         refuseAll(refused, refusal);
     }
@@ -175,10 +192,10 @@ final class PopAcknowledgements {
         }
     }
 
-    private Queue<Acknowledgement> take() {
-        synchronized (waiting) {
-            Queue<Acknowledgement> taken = new ArrayDeque<>(waiting);
-            waiting.clear();
+    private Queue<Acknowledgement> takeQueued() {
+        synchronized (queued) {
+            Queue<Acknowledgement> taken = new ArrayDeque<>(queued);
+            queued.clear();
             return taken;
         }
     }

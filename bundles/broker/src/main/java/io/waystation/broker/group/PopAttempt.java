@@ -12,63 +12,73 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * One look at the queues for a {@link PopCommand}, and what it has found so far. For the executor;
- * while it reads elsewhere, for who reads.
+ * One pass over the queues for a {@link PopCommand}, with the messages found so far. Confined to
+ * the group's executor, except that a disk read hands it over to the reader thread until that read
+ * ends.
  */
 final class PopAttempt {
     private static final int SCANNED_MAX = 16_384;
 
-    private final PopPolls.Poll poll;
-    private final long beganNs;
+    private final PopLongPolls.Poll poll;
+    private final long startNs;
     private final List<Source> sources;
-    private final Deque<Source> left;
+    private final Deque<Source> remainingSources;
     private final List<Range> ranges = new ArrayList<>();
     private final List<PopCodec.Part> parts = new ArrayList<>();
     private final List<PopDelivery> repeated = new ArrayList<>();
     private int messages;
     private int bytes;
     private long popTimeMsMin;
-    private boolean isAtBound;
+    private boolean isAtLimit;
     private boolean isCongested;
     private @Nullable RuntimeException failure;
 
-    /** A queue that messages may come from. */
+    /** A queue from which messages may be delivered. */
     record Source(QueueKey key, TopicSettings topic, int queueId, boolean isRetry) {}
 
     /**
-     * What is read of a queue.
+     * A range of offsets to read from one queue.
      *
-     * @param known where the group was known to go on; null when it was never there
-     * @param from the first offset that is read
-     * @param to behind the last
-     * @param unsettled in ordered POP what is given again, in place of what comes next
+     * @param groupOffset the consumer group's next offset when the range was chosen, or null if it
+     *     had none
+     * @param from the first offset to read
+     * @param to the end offset, exclusive
+     * @param unsettled in ordered POP, the open deliveries to redeliver instead of new messages
      * @param isRepeat whether a client repeats its request, which does not count as a retry
      */
     record Range(
             Source source,
-            @Nullable Long known,
+            @Nullable Long groupOffset,
             long from,
             long to,
             List<PopDelivery> unsettled,
             boolean isRepeat) {
 
-        static Range ahead(Source source, @Nullable Long known, long from, long to) {
-            return new Range(source, known, from, to, List.of(), false);
+        static Range ofNewMessages(Source source, @Nullable Long groupOffset, long from, long to) {
+            return new Range(source, groupOffset, from, to, List.of(), false);
         }
 
-        /** A group that was never there begins there, and is given nothing yet. */
-        static Range none(Source source, long from) {
-            return ahead(source, null, from, from);
+        /**
+         * Returns an empty range, which only records the start offset of a consumer group that is
+         * new to the queue.
+         */
+        static Range empty(Source source, long from) {
+            return ofNewMessages(source, null, from, from);
         }
 
-        static Range again(
+        static Range ofRedeliveries(
                 Source source,
-                @Nullable Long known,
+                @Nullable Long groupOffset,
                 List<PopDelivery> unsettled,
                 boolean isRepeat) {
             long first = unsettled.getFirst().receipt().offset();
             return new Range(
-                    source, known, first, known == null ? first : known, unsettled, isRepeat);
+                    source,
+                    groupOffset,
+                    first,
+                    groupOffset == null ? first : groupOffset,
+                    unsettled,
+                    isRepeat);
         }
 
         QueueKey key() {
@@ -76,50 +86,56 @@ final class PopAttempt {
         }
     }
 
-    PopAttempt(PopPolls.Poll poll, long beganNs, List<Source> sources) {
+    PopAttempt(PopLongPolls.Poll poll, long startNs, List<Source> sources) {
         this.poll = poll;
-        this.beganNs = beganNs;
+        this.startNs = startNs;
         this.sources = sources;
-        this.left = new ArrayDeque<>(sources);
+        this.remainingSources = new ArrayDeque<>(sources);
     }
 
-    PopPolls.Poll poll() {
+    PopLongPolls.Poll poll() {
         return poll;
     }
 
-    long beganNs() {
-        return beganNs;
+    long startNs() {
+        return startNs;
     }
 
     List<Source> sources() {
         return sources;
     }
 
-    /** The next queue to look at; null when there is none, or no room for more messages. */
+    /**
+     * Returns the next queue to read, or null if none is left, the response is full, memory is
+     * short or a read has failed.
+     */
     @Nullable Source next() {
-        return isFull() || isCongested || failure != null ? null : left.poll();
+        return isFull() || isCongested || failure != null ? null : remainingSources.poll();
     }
 
-    /** A queue has messages, but its consumers have too many unsettled. */
-    void atBound() {
-        isAtBound = true;
+    /**
+     * Records that a queue has messages but was skipped because the limit on open deliveries is
+     * reached.
+     */
+    void markAtLimit() {
+        isAtLimit = true;
     }
 
-    /** Whether it took no messages because there is no memory for the response. */
+    /** Returns whether no messages were read because there is no memory for the response. */
     boolean isCongested() {
         return isCongested;
     }
 
-    boolean isAtBound() {
-        return isAtBound;
+    boolean isAtLimit() {
+        return isAtLimit;
     }
 
-    /** What was read, also where nothing was found. */
+    /** Returns the ranges that were read, including those that yielded no messages. */
     List<Range> ranges() {
         return ranges;
     }
 
-    /** What is to be written of each range. */
+    /** Returns the deliveries to write to the log, one part per range. */
     List<PopCodec.Part> parts() {
         return parts;
     }
@@ -133,7 +149,7 @@ final class PopAttempt {
         return messages;
     }
 
-    /** Receipts of messages that are given again have to be other than before. */
+    /** Returns the lowest POP time that gives each redelivered message a new receipt. */
     long popTimeMsMin() {
         return popTimeMsMin;
     }
@@ -142,7 +158,9 @@ final class PopAttempt {
         return failure;
     }
 
-    /** Reads a range; may wait for the disk. Keeps what goes wrong. */
+    /**
+     * Reads a range, possibly from disk. An exception is not thrown but saved for {@link #failure}.
+     */
     void read(GroupStore store, Range range) {
         if (messages == 0 && !poll.command().hasRoom()) {
             isCongested = true;
@@ -152,16 +170,16 @@ final class PopAttempt {
         QueueIndex queue = store.queue(range.key().queue());
         try {
             if (range.unsettled.isEmpty()) {
-                readAhead(queue, range);
+                readNewMessages(queue, range);
             } else {
-                readAgain(queue, range);
+                readRedeliveries(queue, range);
             }
         } catch (RuntimeException e) {
             failure = e;
         }
     }
 
-    private void readAhead(QueueIndex queue, Range range) {
+    private void readNewMessages(QueueIndex queue, Range range) {
         List<Long> offsets = new ArrayList<>();
         long next = range.from;
         if (range.to > range.from) {
@@ -171,10 +189,10 @@ final class PopAttempt {
                             limits((int) Math.min(SCANNED_MAX, range.to - range.from)),
                             range.source.isRetry ? tags -> true : poll.command().tags(),
                             (offset, message) -> {
-                                if (!wants(range.source, message)) {
+                                if (!accepts(range.source, message)) {
                                     return false;
                                 }
-                                take(range.source, offset, 0, message);
+                                addMessage(range.source, offset, 0, message);
                                 return offsets.add(offset);
                             });
             next = read.nextOffset();
@@ -182,13 +200,13 @@ final class PopAttempt {
         parts.add(new PopCodec.Part(range.key(), next, offsets));
     }
 
-    private boolean wants(Source source, ByteBuffer message) {
+    private boolean accepts(Source source, ByteBuffer message) {
         return source.isRetry
                 ? poll.command().wantsRetry(source.topic.name(), message)
                 : poll.command().wants(message);
     }
 
-    private void readAgain(QueueIndex queue, Range range) {
+    private void readRedeliveries(QueueIndex queue, Range range) {
         List<Long> offsets = new ArrayList<>();
         for (PopDelivery delivery : range.unsettled) {
             if (isFull()) {
@@ -201,10 +219,10 @@ final class PopAttempt {
                     tags -> true,
                     (offset, message) -> {
                         if (range.isRepeat) {
-                            take(range.source, offset, delivery.attempts() - 1, message);
+                            addMessage(range.source, offset, delivery.attempts() - 1, message);
                             return repeated.add(delivery);
                         }
-                        take(range.source, offset, delivery.attempts(), message);
+                        addMessage(range.source, offset, delivery.attempts(), message);
                         return offsets.add(offset);
                     });
         }
@@ -212,21 +230,21 @@ final class PopAttempt {
     }
 
     private QueueIndex.Limits limits(int scannedMax) {
-        PopCommand.Wanted wanted = poll.command().wanted();
+        PopCommand.Wanted parameters = poll.command().wanted();
         return new QueueIndex.Limits(
-                wanted.messagesMax() - messages, wanted.bytesMax() - bytes, scannedMax);
+                parameters.messagesMax() - messages, parameters.bytesMax() - bytes, scannedMax);
     }
 
     private boolean isFull() {
-        PopCommand.Wanted wanted = poll.command().wanted();
-        return messages >= wanted.messagesMax() || bytes >= wanted.bytesMax();
+        PopCommand.Wanted parameters = poll.command().wanted();
+        return messages >= parameters.messagesMax() || bytes >= parameters.bytesMax();
     }
 
-    private void take(Source source, long offset, int attempts, ByteBuffer message) {
+    private void addMessage(Source source, long offset, int attempts, ByteBuffer message) {
         messages++;
         bytes += message.remaining();
-        PopCommand.Place place =
+        PopCommand.Place location =
                 new PopCommand.Place(source.topic, source.isRetry, source.queueId, offset);
-        poll.command().take(place, attempts, message);
+        poll.command().take(location, attempts, message);
     }
 }

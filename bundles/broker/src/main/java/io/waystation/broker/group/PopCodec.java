@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Layout of the bodies of the entries of POP; part of the disk format.
+ * Encodes and decodes the bodies of POP entries; part of the disk format.
  *
  * <pre>
  * POP_DELIVERY   text group, int64 pop time, int64 invisible ms, int8 flags (1 ordered), int32 n,
@@ -12,55 +12,58 @@ import java.util.List;
  *                int32 count
  * POP_SETTLED    text group, int32 n, n times int64 queue, int64 offset
  * POP_INVISIBLE  text group, int64 queue, int64 offset, int64 pop time, int64 invisible ms,
- *                int8 1 when the next delivery is no other attempt
+ *                int8 1 when the next delivery does not count as an attempt
  * REQUEST_MODE   text group, text topic, int8 mode (0 pull, 1 POP), int32 shared queues
  * </pre>
  */
 final class PopCodec {
-    /** What an entry takes at most besides names and lists. */
+    /** Maximum length of an entry body, excluding names and lists. */
     static final int FIXED_LENGTH_MAX = 64;
 
     private static final int RECEIPT_LENGTH = 2 * Long.BYTES;
     private static final int RUN_LENGTH = Long.BYTES + Integer.BYTES;
 
-    /** What all deliveries of one answer share. */
-    record Terms(String group, long popTimeMs, long invisibleMs, boolean isOrdered) {}
+    /** The attributes that all deliveries of one POP response share. */
+    record DeliveryAttributes(String group, long popTimeMs, long invisibleMs, boolean isOrdered) {}
 
     /**
-     * What an answer gives out of one queue.
+     * The deliveries of one POP response from one queue.
      *
-     * @param next the first offset that is not given out yet
-     * @param offsets of the messages, ascending
+     * @param next the first offset that is not delivered yet
+     * @param offsets the offsets of the delivered messages, ascending
      */
     record Part(QueueKey key, long next, List<Long> offsets) {}
 
-    /** Takes what was read; {@code next} of a queue comes behind its deliveries. */
-    interface Deliveries {
-        void delivery(QueueKey key, long offset, Terms terms);
+    /**
+     * Receives the contents of a {@code POP_DELIVERY} entry. For each queue, {@link #next} is
+     * called after its deliveries.
+     */
+    interface DeliveryVisitor {
+        void delivery(QueueKey key, long offset, DeliveryAttributes attributes);
 
         void next(QueueKey key, long next);
     }
 
-    /** Takes what was read. */
-    interface Receipts {
+    /** Receives the receipts of a {@code POP_SETTLED} entry. */
+    interface ReceiptVisitor {
         void accept(QueueKey key, long offset);
     }
 
     private PopCodec() {}
 
-    static int deliveriesLengthMax(Terms terms, List<Part> parts) {
-        int length = FIXED_LENGTH_MAX + EntryCodec.textLength(terms.group);
+    static int deliveriesLengthMax(DeliveryAttributes attributes, List<Part> parts) {
+        int length = FIXED_LENGTH_MAX + EntryCodec.textLength(attributes.group);
         for (Part part : parts) {
             length += 2 * Long.BYTES + Integer.BYTES + part.offsets.size() * RUN_LENGTH;
         }
         return length;
     }
 
-    static void putDeliveries(ByteBuffer out, Terms terms, List<Part> parts) {
-        EntryCodec.putText(out, terms.group);
-        out.putLong(terms.popTimeMs)
-                .putLong(terms.invisibleMs)
-                .put((byte) (terms.isOrdered ? 1 : 0))
+    static void putDeliveries(ByteBuffer out, DeliveryAttributes attributes, List<Part> parts) {
+        EntryCodec.putText(out, attributes.group);
+        out.putLong(attributes.popTimeMs)
+                .putLong(attributes.invisibleMs)
+                .put((byte) (attributes.isOrdered ? 1 : 0))
                 .putInt(parts.size());
         for (Part part : parts) {
             out.putLong(part.key.queue()).putLong(part.next);
@@ -85,9 +88,10 @@ final class PopCodec {
         out.putInt(countAt, runs);
     }
 
-    static void readDeliveries(ByteBuffer in, Deliveries to) {
+    static void readDeliveries(ByteBuffer in, DeliveryVisitor visitor) {
         String group = EntryCodec.text(in);
-        Terms terms = new Terms(group, in.getLong(), in.getLong(), in.get() != 0);
+        DeliveryAttributes attributes =
+                new DeliveryAttributes(group, in.getLong(), in.getLong(), in.get() != 0);
         for (int n = in.getInt(); n > 0; n--) {
             QueueKey key = new QueueKey(group, in.getLong());
             long next = in.getLong();
@@ -95,10 +99,10 @@ final class PopCodec {
                 long first = in.getLong();
                 int count = in.getInt();
                 for (long offset = first; offset < first + count; offset++) {
-                    to.delivery(key, offset, terms);
+                    visitor.delivery(key, offset, attributes);
                 }
             }
-            to.next(key, next);
+            visitor.next(key, next);
         }
     }
 
@@ -112,10 +116,10 @@ final class PopCodec {
         receipts.forEach(receipt -> out.putLong(receipt.queue()).putLong(receipt.offset()));
     }
 
-    static void readReceipts(ByteBuffer in, Receipts to) {
+    static void readReceipts(ByteBuffer in, ReceiptVisitor visitor) {
         String group = EntryCodec.text(in);
         for (int n = in.getInt(); n > 0; n--) {
-            to.accept(new QueueKey(group, in.getLong()), in.getLong());
+            visitor.accept(new QueueKey(group, in.getLong()), in.getLong());
         }
     }
 

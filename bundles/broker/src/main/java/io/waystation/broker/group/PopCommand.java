@@ -4,15 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * Asks for messages by POP. The asker subclasses it and is given messages first, and then one of
- * {@link #committed} (they are this consumer's now), {@link #nothing} or {@link #refused}.
+ * A POP request. The caller subclasses it and first receives the messages, then exactly one call to
+ * {@link #committed} (the messages now belong to this consumer), {@link #nothing} or {@link
+ * #refused}.
  *
- * <p>That they are is in the log before the answer only in ordered POP. Otherwise it follows within
- * milliseconds: where the master dies before, the next one gives them out again, and does not know
- * their receipts.
+ * <p>Only ordered POP always commits the delivery before responding. Otherwise the log entry
+ * follows within milliseconds; if the master fails before that, the next master redelivers the
+ * messages and rejects their old receipts.
  */
 public abstract class PopCommand implements Completion {
-    /** For {@link Wanted#queueId}: any queue of the topic. */
+    /** The value of {@link Wanted#queueId} that selects any queue of the topic. */
     public static final int ANY_QUEUE = -1;
 
     private final Wanted wanted;
@@ -20,18 +21,19 @@ public abstract class PopCommand implements Completion {
     private long remaining;
 
     /**
-     * What is asked for.
+     * The parameters of a POP request.
      *
      * @param retryTopic the retry topic of feature level 1, which is read as well as that of level
      *     2
-     * @param queueId of the topic, or {@link #ANY_QUEUE}
-     * @param messagesMax at least 1
-     * @param bytesMax of all messages but the first
-     * @param invisibleMs how long others do not see the messages
-     * @param isFromFirst where a group begins that was never here: with the first message, or with
-     *     those to come
-     * @param isOrdered whether a queue is given out only when all before it is settled
-     * @param waitMs how long it may wait for messages
+     * @param queueId a queue id of the topic, or {@link #ANY_QUEUE}
+     * @param messagesMax the maximum number of messages; at least 1
+     * @param bytesMax the maximum response size; the first message is returned even if it is larger
+     * @param invisibleMs how long the messages stay invisible to other consumers
+     * @param isFromFirst whether a consumer group without an offset starts at the first message
+     *     rather than at the end of the queue
+     * @param isOrdered whether a queue delivers further messages only after all earlier ones are
+     *     settled
+     * @param waitMs the long-polling timeout
      */
     public record Wanted(
             String group,
@@ -45,7 +47,7 @@ public abstract class PopCommand implements Completion {
             boolean isOrdered,
             long waitMs) {}
 
-    /** Where a message of the answer is. */
+    /** The location of a delivered message. */
     public record Place(TopicSettings topic, boolean isRetry, int queueId, long offset) {}
 
     protected PopCommand(Wanted wanted) {
@@ -56,12 +58,12 @@ public abstract class PopCommand implements Completion {
         return wanted;
     }
 
-    /** Once completed: the time in the receipts. */
+    /** Returns the POP time in the receipts, once the command has completed. */
     public final long popTimeMs() {
         return popTimeMs;
     }
 
-    /** Once completed: how many more messages there are to be had. */
+    /** Returns the number of messages still available, once the command has completed. */
     public final long remaining() {
         return remaining;
     }
@@ -74,66 +76,82 @@ public abstract class PopCommand implements Completion {
         return "";
     }
 
-    /** Returns whether it takes no messages, and is committed as soon as there are any. */
+    /**
+     * Returns whether this is a notification request, which receives no messages and completes as
+     * soon as any are available.
+     */
     protected boolean isNotification() {
         return false;
     }
 
-    /** Returns whether it wants a message of a retry topic; called where {@link #take} runs. */
+    /**
+     * Returns whether a message from a retry topic is to be delivered. Called on the same thread as
+     * {@link #take}.
+     */
     protected boolean wantsRetry(String retryTopic, ByteBuffer message) {
         return true;
     }
 
-    /** Which messages of the topic it wants, by the hash of their tags. */
+    /** Returns the filter that selects the topic's messages by the hash of their tags. */
     protected abstract IntPredicate tags();
 
-    /** Whether it wants a message whose tags it does; where {@link #take} runs. */
+    /**
+     * Returns whether a message that passed the tag filter is to be delivered. Called on the same
+     * thread as {@link #take}.
+     */
     protected boolean wants(ByteBuffer message) {
         return true;
     }
 
     /**
-     * Takes a message; on the group's executor or where {@link #read} runs.
+     * Adds a message to the response. Called on the group's executor, or within a task passed to
+     * {@link #read}.
      *
-     * @param attempts how often it was given out before, in ordered POP
-     * @param message valid only until this returns
+     * @param attempts the number of earlier deliveries of the message, in ordered POP
+     * @param message valid only until this method returns
      */
-    protected abstract void take(Place place, int attempts, ByteBuffer message);
+    protected abstract void take(Place location, int attempts, ByteBuffer message);
 
     /**
-     * Runs what may wait for the disk on another thread.
+     * Runs a task that may block on the disk on another thread.
      *
-     * @return false when too much waits: it will not run
+     * @return false if too many reads are queued, in which case the task will not run
      */
     protected abstract boolean read(Runnable task);
 
-    /** Returns whether there is memory for a response now; called where {@link #take} runs. */
+    /**
+     * Returns whether there is memory for a response now. Called on the same thread as {@link
+     * #take}.
+     */
     protected boolean hasRoom() {
         return true;
     }
 
     /**
-     * Runs a task, on any thread, when there is room again.
+     * Runs a task, on any thread, once there is memory for a response again.
      *
-     * @return false if it will not run
+     * @return false if the task will not run
      */
     protected boolean whenRoom(Runnable task) {
         return false;
     }
 
-    /** Whether nobody waits for messages any more, or they are for others now. */
+    /**
+     * Returns whether the request is obsolete, because its client has disconnected or may no longer
+     * consume the messages.
+     */
     protected abstract boolean isGone();
 
     /**
-     * There was nothing in time.
+     * Completes the request without messages.
      *
-     * @param isFull whether there is something, but consumers have too much unsettled already, or
-     *     too many wait
+     * @param isFull true if the limit on open deliveries or on waiting polls was reached; false if
+     *     no message arrived in time
      */
     protected abstract void nothing(boolean isFull);
 
-    final void given(long timeMs, long left) {
+    final void setResult(long timeMs, long remainingMessages) {
         popTimeMs = timeMs;
-        remaining = left;
+        remaining = remainingMessages;
     }
 }

@@ -3,11 +3,13 @@ package io.waystation.broker.group;
 import java.nio.ByteBuffer;
 
 /**
- * A message that a consumer has by POP: others do not see it before its time is over.
+ * An open POP delivery. The message is invisible to other consumers until the invisible time
+ * expires.
  *
- * @param invisibleMs how long, from the time in the receipt on
- * @param attempts how often it was given out in this queue; more than once only in ordered POP
- * @param isOrdered whether what is behind it in its queue waits for it
+ * @param invisibleMs the invisible time, counted from the POP time in the receipt
+ * @param attempts the number of deliveries of the message from this queue; more than 1 only in
+ *     ordered POP
+ * @param isOrdered whether later messages in the queue wait until this delivery is settled
  * @param isSuspended whether the next delivery does not count as another attempt
  */
 record PopDelivery(
@@ -20,20 +22,23 @@ record PopDelivery(
     private static final int SUSPENDED = 2;
     private static final int LENGTH = 2 * Long.BYTES + Integer.BYTES + 1;
 
-    /** What an answer gives out of a queue. */
-    static PopDelivery of(QueueKey key, long offset, int attempts, PopCodec.Terms terms) {
-        PopReceipt receipt = new PopReceipt(key.group(), key.queue(), offset, terms.popTimeMs());
-        return new PopDelivery(receipt, terms.invisibleMs(), attempts, terms.isOrdered(), false);
+    /** Creates the delivery of one message of a POP response. */
+    static PopDelivery of(
+            QueueKey key, long offset, int attempts, PopCodec.DeliveryAttributes attributes) {
+        PopReceipt receipt =
+                new PopReceipt(key.group(), key.queue(), offset, attributes.popTimeMs());
+        return new PopDelivery(
+                receipt, attributes.invisibleMs(), attempts, attributes.isOrdered(), false);
     }
 
-    /** The same message from another time on. */
-    PopDelivery again(long popTimeMs, long newInvisibleMs, boolean suspends) {
+    /** Returns a copy of this delivery with a new POP time and invisible time. */
+    PopDelivery renewed(long popTimeMs, long newInvisibleMs, boolean suspends) {
         PopReceipt next =
                 new PopReceipt(receipt.group(), receipt.queue(), receipt.offset(), popTimeMs);
         return new PopDelivery(next, newInvisibleMs, attempts, isOrdered, suspends);
     }
 
-    /** As it is kept in the state. */
+    /** Encodes this delivery for the state table. */
     byte[] encode() {
         return ByteBuffer.allocate(LENGTH)
                 .putLong(receipt.popTimeMs())

@@ -1,9 +1,9 @@
 package io.waystation.broker.group;
 
 /**
- * A delivery by POP that was not settled in time.
+ * A POP delivery that was not acknowledged in time.
  *
- * @param isAttempt whether it counts as one that failed
- * @param isDead whether the message is not to be given out again; else its own count decides
+ * @param isAttempt whether the expiry counts as a failed delivery attempt
+ * @param isDead whether the message must not be redelivered; if false, its retry count decides
  */
 public record PopExpired(PopReceipt receipt, boolean isAttempt, boolean isDead) {}

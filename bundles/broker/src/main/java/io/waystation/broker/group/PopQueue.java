@@ -5,12 +5,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.TreeMap;
 
-/** How far one consumer group has come with one queue by POP, as applied. For the executor. */
+/**
+ * The applied POP progress of one consumer group in one queue. Confined to the group's executor.
+ */
 final class PopQueue {
     private final TreeMap<Long, PopDelivery> deliveries = new TreeMap<>();
     private long next;
 
-    /** The first offset that was not given out yet. */
+    /** Returns the first offset that has not been delivered yet. */
     long next() {
         return next;
     }
@@ -19,7 +21,7 @@ final class PopQueue {
         next = offset;
     }
 
-    /** Everything before this offset is settled. */
+    /** Returns the offset below which all messages are settled. */
     long settledTo() {
         return deliveries.isEmpty() ? next : deliveries.firstKey();
     }
@@ -28,7 +30,7 @@ final class PopQueue {
         return deliveries.get(offset);
     }
 
-    /** Those that are not settled, in the order of their offsets. */
+    /** Returns the open deliveries in offset order. */
     Collection<PopDelivery> deliveries() {
         return deliveries.values();
     }

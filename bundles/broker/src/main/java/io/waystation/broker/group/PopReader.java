@@ -25,22 +25,31 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives messages out by POP: decides which, reads them, writes that they are given, and answers
- * when that is committed. While a queue is read for one consumer, others of its group pass it by.
- * For the executor.
+ * Serves POP requests: selects and reads the messages, writes their delivery to the log and
+ * completes the request. {@link PopCommand} describes when the response waits for the commit. While
+ * a queue is being read for one consumer, other consumers of the same group skip it. Confined to
+ * the group's executor.
  */
 final class PopReader {
-    /** Messages that a group may have unsettled in a queue; what is under way comes on top. */
+    /**
+     * Maximum number of open deliveries per consumer group and queue. Deliveries that are not
+     * applied yet are not counted.
+     */
     static final int QUEUE_DELIVERIES_MAX = 20_000;
 
-    /** Messages that all groups may have unsettled; what is under way comes on top. */
+    /**
+     * Maximum number of open deliveries across all consumer groups. Deliveries that are not applied
+     * yet are not counted.
+     */
     static final int DELIVERIES_MAX = 200_000;
 
-    /** One time in so many, messages that come back go first; else last. */
+    /** Retry topics are read first in one of this many requests on average, and last otherwise. */
     private static final int RETRY_FIRST_ONE_IN = 5;
 
-    /** Who reads for longer than this has got lost, and its queues are free again. */
-    private static final long CLAIM_NS = TimeUnit.MINUTES.toNanos(1);
+    /**
+     * A read that takes longer than this is considered lost, and its queues can be claimed again.
+     */
+    private static final long CLAIM_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final GroupState state;
     private final GroupStore store;
@@ -48,55 +57,61 @@ final class PopReader {
     private final BatchPipeline pipeline;
     private final NodeClock clock;
     private final RandomGenerator random;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
     private final Consumer<PopExpired> expired;
-    private final Runnable acknowledgements;
-    private final PopPolls polls;
+    private final Runnable writeAcknowledgements;
+    private final PopLongPolls polls;
     private final Map<QueueKey, PopAttempt> claims = new HashMap<>();
-    private final Set<PopPolls.Kind> woken = new LinkedHashSet<>();
+    private final Set<PopLongPolls.Key> woken = new LinkedHashSet<>();
 
     /** The attempt id of the last ordered delivery from each queue that has open deliveries. */
     private final Map<QueueKey, String> attemptIds = new HashMap<>();
 
     /**
-     * @param acknowledgements writes those that have come
+     * Creates a reader.
+     *
+     * @param writeAcknowledgements writes the queued acknowledgements to the open batch
      */
     PopReader(
             GroupState state,
             GroupStore store,
             Overlay overlay,
             BatchPipeline pipeline,
-            Surroundings around,
-            Runnable acknowledgements) {
+            Context context,
+            Runnable writeAcknowledgements) {
         this.state = state;
         this.store = store;
         this.overlay = overlay;
         this.pipeline = pipeline;
-        this.clock = around.clock;
-        this.random = around.random;
-        this.posts = around.posts;
-        this.expired = around.expired;
-        this.acknowledgements = acknowledgements;
-        this.polls = new PopPolls(clock);
+        this.clock = context.clock;
+        this.random = context.random;
+        this.dispatcher = context.dispatcher;
+        this.expired = context.expired;
+        this.writeAcknowledgements = writeAcknowledgements;
+        this.polls = new PopLongPolls(clock);
     }
 
     /**
-     * What is not the group's own.
+     * The dependencies of POP other than the group's state and writers.
      *
-     * @param expired told of deliveries that do not go on in their queue
+     * @param expired called for deliveries that have expired and will not be redelivered from their
+     *     own queue
      */
-    record Surroundings(
-            NodeClock clock, RandomGenerator random, Posts posts, Consumer<PopExpired> expired) {}
+    record Context(
+            NodeClock clock,
+            RandomGenerator random,
+            CommandDispatcher dispatcher,
+            Consumer<PopExpired> expired) {}
 
     void pop(PopCommand command) {
         if (command.wanted().isOrdered()) {
-            // What comes next depends on them.
-            acknowledgements.run();
+            // Write queued acknowledgements first, because they determine which messages come next.
+            writeAcknowledgements.run();
         }
-        attempt(polls.begin(command));
+        attempt(polls.newPoll(command));
     }
 
-    /** A queue has messages, or room for deliveries, that it did not have before. */
+    /** Wakes the polls for a queue that has new messages or an expired ordered delivery. */
     void arrived(long queue) {
         if (polls.isEmpty()) {
             return;
@@ -120,19 +135,19 @@ final class PopReader {
         if (topic == null) {
             return;
         }
-        for (PopPolls.Kind kind : polls.of(topic.name())) {
-            if ((isReset || kind.isOrdered()) && kind.group().equals(key.group())) {
-                wake(List.of(kind));
+        for (PopLongPolls.Key pollKey : polls.of(topic.name())) {
+            if ((isReset || pollKey.isOrdered()) && pollKey.group().equals(key.group())) {
+                wake(List.of(pollKey));
             }
         }
     }
 
-    /** Answers those who have waited long enough. */
+    /** Completes the polls that have timed out or are cancelled, without messages. */
     void expirePolls() {
         polls.expire(command -> command.nothing(false));
     }
 
-    /** Mastership ends. */
+    /** Refuses all waiting polls and releases all claims when mastership ends. */
     void stop(Refusal refusal) {
         claims.clear();
         attemptIds.clear();
@@ -140,33 +155,33 @@ final class PopReader {
         polls.drain(command -> command.refused(refusal));
     }
 
-    private void wake(Collection<PopPolls.Kind> kinds) {
-        boolean isUnderWay = !woken.isEmpty();
-        woken.addAll(kinds);
-        if (!isUnderWay && !woken.isEmpty()) {
-            posts.post(this::serveWoken, refusal -> {});
+    private void wake(Collection<PopLongPolls.Key> pollKeys) {
+        boolean isScheduled = !woken.isEmpty();
+        woken.addAll(pollKeys);
+        if (!isScheduled && !woken.isEmpty()) {
+            dispatcher.post(this::serveWoken, refusal -> {});
         }
     }
 
     private void serveWoken() {
-        List<PopPolls.Kind> kinds = List.copyOf(woken);
+        List<PopLongPolls.Key> pollKeys = List.copyOf(woken);
         woken.clear();
-        for (PopPolls.Kind kind : kinds) {
-            PopPolls.Poll poll = polls.take(kind);
+        for (PopLongPolls.Key pollKey : pollKeys) {
+            PopLongPolls.Poll poll = polls.take(pollKey);
             while (poll != null && poll.command().isGone()) {
                 poll.command().nothing(false);
-                poll = polls.take(kind);
+                poll = polls.take(pollKey);
             }
             if (poll != null) {
-                PopPolls.Poll first = poll;
-                posts.post(() -> attempt(first), first.command()::refused);
+                PopLongPolls.Poll first = poll;
+                dispatcher.post(() -> attempt(first), first.command()::refused);
             }
         }
     }
 
-    // --- one attempt
+    // --- running an attempt
 
-    private void attempt(PopPolls.Poll poll) {
+    private void attempt(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();
         TopicSettings topic = state.topic(command.wanted().topic());
         if (topic == null) {
@@ -180,35 +195,35 @@ final class PopReader {
             PopAttempt attempt =
                     new PopAttempt(poll, clock.monotonicNs(), sources(command.wanted(), topic));
             if (command.isNotification()) {
-                notifyOrHold(attempt);
+                notifyOrPark(attempt);
             } else {
                 advance(attempt);
             }
         }
     }
 
-    private void notifyOrHold(PopAttempt attempt) {
+    private void notifyOrPark(PopAttempt attempt) {
         if (attempt.sources().stream().allMatch(source -> range(attempt, source) == null)) {
-            hold(attempt);
+            park(attempt);
         } else {
             attempt.poll().command().committed();
-            wake(List.of(PopPolls.Kind.of(attempt.poll().command())));
+            wake(List.of(PopLongPolls.Key.of(attempt.poll().command())));
         }
     }
 
-    private List<Source> sources(PopCommand.Wanted wanted, TopicSettings topic) {
-        List<Source> own = sources(wanted.group(), topic, false);
-        if (wanted.queueId() != PopCommand.ANY_QUEUE) {
-            own.removeIf(source -> source.queueId() != wanted.queueId());
+    private List<Source> sources(PopCommand.Wanted parameters, TopicSettings topic) {
+        List<Source> own = sources(parameters.group(), topic, false);
+        if (parameters.queueId() != PopCommand.ANY_QUEUE) {
+            own.removeIf(source -> source.queueId() != parameters.queueId());
         }
         List<Source> retries = new ArrayList<>();
         for (String name :
                 List.of(
-                        wanted.retryTopic(),
-                        Names.popRetryTopicV2(wanted.group(), wanted.topic()))) {
+                        parameters.retryTopic(),
+                        Names.popRetryTopicV2(parameters.group(), parameters.topic()))) {
             TopicSettings retryTopic = state.topic(name);
-            if (retryTopic != null && !wanted.isOrdered()) {
-                retries.addAll(sources(wanted.group(), retryTopic, true));
+            if (retryTopic != null && !parameters.isOrdered()) {
+                retries.addAll(sources(parameters.group(), retryTopic, true));
             }
         }
         if (retries.isEmpty()) {
@@ -220,7 +235,10 @@ final class PopReader {
         return all;
     }
 
-    /** All queues of a topic, each the first one as often as another. */
+    /**
+     * Returns all read queues of a topic, rotated randomly so that each is equally likely to be
+     * read first.
+     */
     private List<Source> sources(String group, TopicSettings topic, boolean isRetry) {
         List<Source> sources = new ArrayList<>();
         for (int id = 0; id < topic.readQueues(); id++) {
@@ -240,28 +258,28 @@ final class PopReader {
             if (store.queue(source.key().queue()).isInMemory(range.from())) {
                 attempt.read(store, range);
             } else {
-                readElsewhere(attempt, range);
+                readAsync(attempt, range);
                 return;
             }
         }
         finish(attempt);
     }
 
-    private void readElsewhere(PopAttempt attempt, Range range) {
+    private void readAsync(PopAttempt attempt, Range range) {
         PopCommand command = attempt.poll().command();
-        boolean isTaken =
+        boolean isSubmitted =
                 command.read(
                         () -> {
                             attempt.read(store, range);
-                            posts.post(() -> goOn(attempt), command::refused);
+                            dispatcher.post(() -> resumeAfterRead(attempt), command::refused);
                         });
-        if (!isTaken) {
+        if (!isSubmitted) {
             release(attempt);
             command.refused(busy("too many queued disk reads"));
         }
     }
 
-    private void goOn(PopAttempt attempt) {
+    private void resumeAfterRead(PopAttempt attempt) {
         if (attempt.ranges().stream().allMatch(range -> claims.get(range.key()) == attempt)) {
             advance(attempt);
         } else {
@@ -272,52 +290,59 @@ final class PopReader {
 
     private boolean isClaimed(QueueKey key) {
         PopAttempt holder = claims.get(key);
-        return holder != null && clock.monotonicNs() - holder.beganNs() < CLAIM_NS;
+        return holder != null && clock.monotonicNs() - holder.startNs() < CLAIM_TIMEOUT_NS;
     }
 
     private void release(PopAttempt attempt) {
         claims.values().removeIf(holder -> holder == attempt);
     }
 
-    // --- which messages
+    // --- selecting messages
 
-    /** What is to be read of a queue; null when there is nothing for this consumer. */
+    /**
+     * Returns the range to read from a queue, or null if the queue has nothing for this consumer.
+     */
     private @Nullable Range range(PopAttempt attempt, Source source) {
         QueueIndex queue = store.queue(source.key().queue());
         long next = queue.nextOffset();
-        Long known = known(source.key());
-        if (known == null && !beginsWithFirst(attempt, source, queue)) {
-            return Range.none(source, next);
+        Long groupOffset = groupOffset(source.key());
+        if (groupOffset == null && !startsAtFirstMessage(attempt, source, queue)) {
+            return Range.empty(source, next);
         }
-        long from = Math.max(known == null ? 0 : known, queue.minOffset());
+        long from = Math.max(groupOffset == null ? 0 : groupOffset, queue.minOffset());
         if (attempt.poll().command().wanted().isOrdered()) {
-            PopQueue given = state.pops().find(source.key());
-            if (overlay.isPopAhead(source.key())) {
+            PopQueue popQueue = state.pops().find(source.key());
+            if (overlay.hasUnappliedPop(source.key())) {
                 return null;
             }
-            if (given != null && !given.deliveries().isEmpty()) {
+            if (popQueue != null && !popQueue.deliveries().isEmpty()) {
                 boolean isRepeat =
                         attempt.poll().command().attemptId().equals(attemptIds.get(source.key()));
-                return again(source, List.copyOf(given.deliveries()), queue.minOffset(), isRepeat);
+                return redeliveryRange(
+                        source, List.copyOf(popQueue.deliveries()), queue.minOffset(), isRepeat);
             }
         }
         if (from >= next) {
             return null;
         }
-        if (isAtBound(source.key())) {
-            attempt.atBound();
+        if (isAtLimit(source.key())) {
+            attempt.markAtLimit();
             return null;
         }
-        return Range.ahead(source, known, from, next);
+        return Range.ofNewMessages(source, groupOffset, from, next);
     }
 
-    /** In ordered POP: what is unsettled is given again before anything else, when it is over. */
-    private @Nullable Range again(
+    /**
+     * Returns the range that redelivers the open deliveries of an ordered queue, which precede any
+     * new message. Returns null until all of them have expired, unless the request is a repeat, and
+     * also if one must first be dead-lettered.
+     */
+    private @Nullable Range redeliveryRange(
             Source source, List<PopDelivery> unsettled, long min, boolean isRepeat) {
         boolean isBlocked = false;
         for (PopDelivery delivery : unsettled) {
-            if (overlay.isDeliveryAhead(delivery.receipt())
-                    || (!isRepeat && !state.pops().schedule().isOver(delivery))) {
+            if (overlay.hasUnappliedDelivery(delivery.receipt())
+                    || (!isRepeat && !state.pops().schedule().isExpired(delivery))) {
                 return null;
             }
             boolean isDead = !isRepeat && delivery.attempts() > retriesMax(source.key().group());
@@ -326,7 +351,9 @@ final class PopReader {
                 isBlocked = true;
             }
         }
-        return isBlocked ? null : Range.again(source, known(source.key()), unsettled, isRepeat);
+        return isBlocked
+                ? null
+                : Range.ofRedeliveries(source, groupOffset(source.key()), unsettled, isRepeat);
     }
 
     private int retriesMax(String group) {
@@ -334,27 +361,28 @@ final class PopReader {
         return (settings == null ? ConsumerGroupSettings.defaults(group) : settings).retriesMax();
     }
 
-    /** Where the group goes on in a queue; null when it was never there. */
-    private @Nullable Long known(QueueKey key) {
+    /** Returns the consumer group's next offset in a queue, or null if it has none. */
+    private @Nullable Long groupOffset(QueueKey key) {
         Long next = overlay.popNext(key);
         return next == null ? overlay.offset(key) : next;
     }
 
-    private boolean beginsWithFirst(PopAttempt attempt, Source source, QueueIndex queue) {
+    private boolean startsAtFirstMessage(PopAttempt attempt, Source source, QueueIndex queue) {
         if (source.isRetry() || attempt.poll().command().wanted().isFromFirst()) {
             return true;
         }
-        // The start in an empty queue is recorded now: the queue may be old at the next request.
+        // For an empty queue, record the start offset now: the queue may no longer be young at the
+        // next request.
         return queue.minOffset() < queue.nextOffset() && YoungQueues.isYoung(queue, store.status());
     }
 
-    private boolean isAtBound(QueueKey key) {
+    private boolean isAtLimit(QueueKey key) {
         PopQueue queue = state.pops().find(key);
         return state.pops().deliveryCount() >= DELIVERIES_MAX
                 || (queue != null && queue.deliveries().size() >= QUEUE_DELIVERIES_MAX);
     }
 
-    // --- the end of an attempt
+    // --- completing an attempt
 
     private void finish(PopAttempt attempt) {
         release(attempt);
@@ -365,69 +393,77 @@ final class PopReader {
         } else if (attempt.isCongested()) {
             defer(attempt.poll());
         } else if (attempt.ranges().isEmpty()) {
-            hold(attempt);
+            park(attempt);
         } else {
             write(attempt);
         }
     }
 
-    /** The messages stay available to other consumers while this one waits for memory. */
-    private void defer(PopPolls.Poll poll) {
+    /**
+     * Retries a poll once there is memory for its response. The messages stay available to other
+     * consumers meanwhile.
+     */
+    private void defer(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();
-        if (!command.whenRoom(() -> posts.post(() -> attempt(poll), command::refused))) {
+        if (!command.whenRoom(() -> dispatcher.post(() -> attempt(poll), command::refused))) {
             command.refused(busy("too many responses wait to be read"));
         }
-        wake(List.of(PopPolls.Kind.of(command)));
+        wake(List.of(PopLongPolls.Key.of(command)));
     }
 
-    private void hold(PopAttempt attempt) {
-        if (attempt.isAtBound() || !polls.hold(attempt.poll())) {
-            attempt.poll().command().nothing(attempt.isAtBound() || polls.isFull());
+    private void park(PopAttempt attempt) {
+        if (attempt.isAtLimit() || !polls.park(attempt.poll())) {
+            attempt.poll().command().nothing(attempt.isAtLimit() || polls.isFull());
         }
     }
 
     private void write(PopAttempt attempt) {
         PopCommand command = attempt.poll().command();
-        PopCommand.Wanted wanted = command.wanted();
-        PopCodec.Terms terms =
-                new PopCodec.Terms(
-                        wanted.group(),
+        PopCommand.Wanted parameters = command.wanted();
+        PopCodec.DeliveryAttributes attributes =
+                new PopCodec.DeliveryAttributes(
+                        parameters.group(),
                         Math.max(clock.wallMs(), attempt.popTimeMsMin()),
-                        wanted.invisibleMs(),
-                        wanted.isOrdered());
+                        parameters.invisibleMs(),
+                        parameters.isOrdered());
         List<PopCodec.Part> parts = attempt.parts();
-        int length = PopCodec.deliveriesLengthMax(terms, parts);
-        boolean awaitsCommit = wanted.isOrdered() || !pipeline.isTaking();
-        BatchBuilder batch = awaitsCommit ? pipeline.open(length) : pipeline.openAtLeisure(length);
-        if (!attempt.ranges().stream().allMatch(this::isAsItWas)) {
-            // A batch that others wrote has failed, or the group was sent elsewhere meanwhile.
+        int length = PopCodec.deliveriesLengthMax(attributes, parts);
+        boolean awaitsCommit = parameters.isOrdered() || !pipeline.isLastProposalAccepted();
+        BatchBuilder batch = awaitsCommit ? pipeline.open(length) : pipeline.openLingering(length);
+        if (!attempt.ranges().stream().allMatch(this::isOffsetUnchanged)) {
+            // The start offset has changed since the read, because an earlier batch failed or the
+            // offset was reset.
             command.refused(busy("the consumer group's offset was just reset: retry"));
             return;
         }
         long position = batch.nextPosition();
         PopCodec.putDeliveries(
-                batch.beginEntry(EntryKind.POP_DELIVERY, EntryCodec.VERSION, length), terms, parts);
+                batch.beginEntry(EntryKind.POP_DELIVERY, EntryCodec.VERSION, length),
+                attributes,
+                parts);
         batch.endEntry();
         parts.forEach(part -> overlay.putPopNext(part.key(), part.next(), position));
-        if (wanted.isOrdered()) {
-            recordOrdered(attempt, terms, batch);
+        if (parameters.isOrdered()) {
+            recordOrdered(attempt, attributes, batch);
         }
-        command.given(terms.popTimeMs(), remaining(attempt));
+        command.setResult(attributes.popTimeMs(), remaining(attempt));
         if (attempt.messages() == 0) {
-            hold(attempt);
+            park(attempt);
         } else if (awaitsCommit) {
             pipeline.complete(command);
         } else {
-            // Should the entry be lost, they are given out again, as those nobody acknowledges.
-            parts.forEach(part -> deliver(terms, part, position));
+            // Respond before the commit. If the entry is lost, the messages are redelivered like
+            // unacknowledged ones.
+            parts.forEach(part -> deliver(attributes, part, position));
             command.committed();
         }
         if (command.remaining() > 0) {
-            wake(List.of(PopPolls.Kind.of(command)));
+            wake(List.of(PopLongPolls.Key.of(command)));
         }
     }
 
-    private void recordOrdered(PopAttempt attempt, PopCodec.Terms terms, BatchBuilder batch) {
+    private void recordOrdered(
+            PopAttempt attempt, PopCodec.DeliveryAttributes attributes, BatchBuilder batch) {
         String id = attempt.poll().command().attemptId();
         for (PopCodec.Part part : attempt.parts()) {
             if (!part.offsets().isEmpty()) {
@@ -439,28 +475,29 @@ final class PopReader {
                 PopWriter.putInvisible(
                         batch,
                         overlay,
-                        delivery.again(terms.popTimeMs(), terms.invisibleMs(), false));
+                        delivery.renewed(attributes.popTimeMs(), attributes.invisibleMs(), false));
             }
         }
     }
 
-    private void deliver(PopCodec.Terms terms, PopCodec.Part part, long position) {
+    private void deliver(
+            PopCodec.DeliveryAttributes attributes, PopCodec.Part part, long position) {
         for (long offset : part.offsets()) {
-            PopDelivery delivery = PopDelivery.of(part.key(), offset, 1, terms);
+            PopDelivery delivery = PopDelivery.of(part.key(), offset, 1, attributes);
             overlay.putDelivery(delivery.receipt(), delivery, position);
         }
     }
 
-    private boolean isAsItWas(Range range) {
-        return Objects.equals(range.known(), known(range.key()));
+    private boolean isOffsetUnchanged(Range range) {
+        return Objects.equals(range.groupOffset(), groupOffset(range.key()));
     }
 
     private long remaining(PopAttempt attempt) {
         long remaining = 0;
         for (Source source : attempt.sources()) {
             QueueIndex queue = store.queue(source.key().queue());
-            Long known = known(source.key());
-            long from = Math.max(known == null ? 0 : known, queue.minOffset());
+            Long groupOffset = groupOffset(source.key());
+            long from = Math.max(groupOffset == null ? 0 : groupOffset, queue.minOffset());
             remaining += Math.max(0, queue.nextOffset() - from - queue.holesFrom(from));
         }
         return remaining;

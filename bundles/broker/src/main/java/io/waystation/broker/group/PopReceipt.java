@@ -1,10 +1,11 @@
 package io.waystation.broker.group;
 
 /**
- * Names one delivery of a message by POP, so that a consumer can say what became of it.
+ * Identifies one POP delivery of a message, so that a consumer can acknowledge or extend it.
  *
  * @param group the consumer group
- * @param queue as {@link TopicSettings#queue} names it
- * @param popTimeMs of the delivery, in ms since 1970; tells it from others of the same message
+ * @param queue the queue identifier, as returned by {@link TopicSettings#queue}
+ * @param popTimeMs the delivery time in milliseconds since 1970, which distinguishes deliveries of
+ *     the same message
  */
 public record PopReceipt(String group, long queue, long offset, long popTimeMs) {}

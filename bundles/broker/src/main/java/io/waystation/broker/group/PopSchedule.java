@@ -12,47 +12,50 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When the deliveries of a master are over, in order. By the monotonic clock, so that a jump of the
- * wall clock shows no message too early; only at the begin of mastership does the wall clock say
- * how much of a delivery's time has gone. For the executor.
+ * Orders the master's open POP deliveries by expiry time. It uses the monotonic clock, so that a
+ * wall clock jump cannot make a message visible too early. The wall clock is read only when
+ * mastership begins, to compute the remaining invisible times. Confined to the group's executor.
  */
 final class PopSchedule {
-    private final TreeMap<Due, PopDelivery> inOrder = new TreeMap<>();
-    private final Map<PopReceipt, Due> byReceipt = new HashMap<>();
+    private final TreeMap<Expiry, PopDelivery> byExpiry = new TreeMap<>();
+    private final Map<PopReceipt, Expiry> byReceipt = new HashMap<>();
     private @Nullable NodeClock clock;
     private long lastNumber;
 
-    private record Due(long timeNs, long number) implements Comparable<Due> {
+    private record Expiry(long timeNs, long number) implements Comparable<Expiry> {
         @Override
-        public int compareTo(Due other) {
+        public int compareTo(Expiry other) {
             int byTime = Long.signum(timeNs - other.timeNs);
             return byTime == 0 ? Long.compare(number, other.number) : byTime;
         }
     }
 
-    /** Mastership begins, with these deliveries. */
+    /** Schedules the open deliveries of the given queues when this node becomes master. */
     void start(NodeClock newClock, Iterable<PopQueue> queues) {
         clear();
         clock = newClock;
         long nowMs = newClock.wallMs();
         for (PopQueue queue : queues) {
             for (PopDelivery delivery : queue.deliveries()) {
-                long goneMs = nowMs - delivery.receipt().popTimeMs();
-                long leftMs =
-                        Math.clamp(delivery.invisibleMs() - goneMs, 0, delivery.invisibleMs());
-                put(delivery, newClock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(leftMs));
+                long elapsedMs = nowMs - delivery.receipt().popTimeMs();
+                long remainingMs =
+                        Math.clamp(delivery.invisibleMs() - elapsedMs, 0, delivery.invisibleMs());
+                put(delivery, newClock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(remainingMs));
             }
         }
     }
 
-    /** Mastership ends. */
+    /** Clears and deactivates the schedule when mastership ends. */
     void clear() {
         clock = null;
-        inOrder.clear();
+        byExpiry.clear();
         byReceipt.clear();
     }
 
-    /** A delivery is applied: its time begins. */
+    /**
+     * Starts the invisible time of a delivery that has just been applied. Does nothing unless this
+     * node is master.
+     */
     void add(PopDelivery delivery) {
         if (clock != null) {
             put(
@@ -61,50 +64,50 @@ final class PopSchedule {
         }
     }
 
-    /** A delivery is settled or has another time. */
+    /** Removes a delivery that was settled or replaced by one with a new receipt. */
     void remove(PopDelivery delivery) {
-        Due due = byReceipt.remove(delivery.receipt());
-        if (due != null) {
-            inOrder.remove(due);
+        Expiry expiry = byReceipt.remove(delivery.receipt());
+        if (expiry != null) {
+            byExpiry.remove(expiry);
         }
     }
 
-    /** Whether a delivery's time is over. */
-    boolean isOver(PopDelivery delivery) {
-        Due due = byReceipt.get(delivery.receipt());
-        return clock != null && due != null && due.timeNs - clock.monotonicNs() <= 0;
+    /** Returns whether a delivery's invisible time has expired. */
+    boolean isExpired(PopDelivery delivery) {
+        Expiry expiry = byReceipt.get(delivery.receipt());
+        return clock != null && expiry != null && expiry.timeNs - clock.monotonicNs() <= 0;
     }
 
-    /** How long until the first delivery is over; -1 when there is none. */
-    long nextInNs() {
-        return clock == null || inOrder.isEmpty()
+    /** Returns the time until the next delivery expires, or -1 if none is scheduled. */
+    long nextExpiryDelayNs() {
+        return clock == null || byExpiry.isEmpty()
                 ? -1
-                : Math.max(0, inOrder.firstKey().timeNs - clock.monotonicNs());
+                : Math.max(0, byExpiry.firstKey().timeNs - clock.monotonicNs());
     }
 
     /**
-     * Gives deliveries that are over, the oldest first.
+     * Removes and returns up to {@code countMax} expired deliveries, oldest first.
      *
-     * @param againNs they are given again after this long, unless they are settled by then; not
-     *     ordered ones, which wait for the next who asks for them
+     * @param repeatDelayNs the delay after which an unordered delivery is returned again unless it
+     *     is settled; ordered deliveries instead wait for the next POP request
      */
-    List<PopDelivery> takeOver(int countMax, long againNs) {
-        List<PopDelivery> over = new ArrayList<>();
-        while (over.size() < countMax && nextInNs() == 0) {
-            over.add(inOrder.pollFirstEntry().getValue());
+    List<PopDelivery> takeExpired(int countMax, long repeatDelayNs) {
+        List<PopDelivery> expired = new ArrayList<>();
+        while (expired.size() < countMax && nextExpiryDelayNs() == 0) {
+            expired.add(byExpiry.pollFirstEntry().getValue());
         }
         long nowNs = clock == null ? 0 : clock.monotonicNs();
-        for (PopDelivery delivery : over) {
+        for (PopDelivery delivery : expired) {
             if (!delivery.isOrdered()) {
-                put(delivery, nowNs + againNs);
+                put(delivery, nowNs + repeatDelayNs);
             }
         }
-        return over;
+        return expired;
     }
 
     private void put(PopDelivery delivery, long timeNs) {
-        Due due = new Due(timeNs, ++lastNumber);
-        byReceipt.put(delivery.receipt(), due);
-        inOrder.put(due, delivery);
+        Expiry expiry = new Expiry(timeNs, ++lastNumber);
+        byReceipt.put(delivery.receipt(), expiry);
+        byExpiry.put(expiry, delivery);
     }
 }

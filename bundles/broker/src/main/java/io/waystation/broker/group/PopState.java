@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What is applied of POP: which messages consumers have, and who asks by POP at all. A consumer
- * group's offset in a queue follows from it: everything before it is settled. For the executor;
- * request modes are read by any thread.
+ * The applied POP state: the open deliveries and the request modes. A consumer group's offset in a
+ * queue is derived from it, as the offset below which all messages are settled. Confined to the
+ * group's executor, except that request modes may be read on any thread.
  */
 final class PopState {
-    private final Offsets offsets;
+    private final OffsetSink offsets;
     private final Map<QueueKey, PopQueue> queues = new HashMap<>();
     private final Map<ModeKey, RequestMode> modes = new ConcurrentHashMap<>();
     private final PopSchedule schedule = new PopSchedule();
@@ -30,14 +30,14 @@ final class PopState {
         void changed(QueueKey key, boolean isReset);
     }
 
-    /** Takes the offsets of consumer groups that follow. */
-    interface Offsets {
+    /** Receives the consumer offsets derived from the POP state. */
+    interface OffsetSink {
         void put(QueueKey key, long offset, StateChanges changes);
     }
 
     private record ModeKey(String group, String topic) {}
 
-    PopState(Offsets offsets) {
+    PopState(OffsetSink offsets) {
         this.offsets = offsets;
     }
 
@@ -45,7 +45,7 @@ final class PopState {
         listener = newListener;
     }
 
-    /** Reads what was applied before. */
+    /** Loads the previously applied POP state from the state table. */
     void load(StateTable table) {
         StateKeys.scan(
                 table,
@@ -67,7 +67,10 @@ final class PopState {
 
     // --- reading
 
-    /** Of the master's deliveries; runs between {@link PopSchedule#start} and its end. */
+    /**
+     * Returns the expiry schedule of the open deliveries. It is active only on the master, after
+     * {@link PopSchedule#start}.
+     */
     PopSchedule schedule() {
         return schedule;
     }
@@ -80,12 +83,12 @@ final class PopState {
         return queues.get(key);
     }
 
-    /** Messages that consumers have now. */
+    /** Returns the number of open deliveries. */
     int deliveryCount() {
         return deliveryCount;
     }
 
-    /** How a group asks for a topic's messages; null when nobody has said. */
+    /** Returns the request mode of a consumer group for a topic, or null if none is set. */
     @Nullable RequestMode mode(String group, String topic) {
         return modes.get(new ModeKey(group, topic));
     }
@@ -94,18 +97,22 @@ final class PopState {
 
     void apply(int kind, ByteBuffer body, StateChanges changes) {
         switch (kind) {
-            case EntryKind.POP_DELIVERY -> PopCodec.readDeliveries(body, new Given(changes));
+            case EntryKind.POP_DELIVERY ->
+                    PopCodec.readDeliveries(body, new DeliveryApplier(changes));
             case EntryKind.POP_SETTLED -> {
-                Settled settled = new Settled(changes);
+                SettlementApplier settled = new SettlementApplier(changes);
                 PopCodec.readReceipts(body, settled);
-                settled.tell();
+                settled.flushOffset();
             }
             case EntryKind.POP_INVISIBLE -> applyInvisible(body, changes);
             default -> applyMode(body, changes);
         }
     }
 
-    /** Somebody has said where a group is in a queue: POP goes on from there. */
+    /**
+     * Discards a queue's POP position and open deliveries after an explicit offset commit. POP
+     * resumes from the committed offset.
+     */
     void reset(QueueKey key, StateChanges changes) {
         PopQueue queue = queues.remove(key);
         listener.changed(key, true);
@@ -120,23 +127,26 @@ final class PopState {
         deliveryCount -= queue.deliveries().size();
     }
 
-    /** A consumer group is gone. Its deliveries stay as long as its offsets. */
-    void groupGone(String group, StateChanges changes) {
+    /**
+     * Removes the request modes of a deleted consumer group. Its deliveries are kept as long as its
+     * offsets.
+     */
+    void groupDeleted(String group, StateChanges changes) {
         modes.values()
                 .removeIf(
                         mode -> {
-                            boolean isGone = mode.group().equals(group);
-                            if (isGone) {
+                            boolean isOfGroup = mode.group().equals(group);
+                            if (isOfGroup) {
                                 changes.delete(modeKey(mode));
                             }
-                            return isGone;
+                            return isOfGroup;
                         });
     }
 
-    private final class Given implements PopCodec.Deliveries {
+    private final class DeliveryApplier implements PopCodec.DeliveryVisitor {
         private final StateChanges changes;
 
-        Given(StateChanges changes) {
+        DeliveryApplier(StateChanges changes) {
             this.changes = changes;
         }
 
@@ -146,37 +156,40 @@ final class PopState {
             changes.put(
                     StateKeys.queue(StateKeys.POP_NEXT, key.group(), key.queue()),
                     StateKeys.number(next));
-            tellOffset(key, changes);
+            updateOffset(key, changes);
         }
 
         @Override
-        public void delivery(QueueKey key, long offset, PopCodec.Terms terms) {
+        public void delivery(QueueKey key, long offset, PopCodec.DeliveryAttributes attributes) {
             PopDelivery before = queue(key).delivery(offset);
             int attempts = before == null ? 1 : before.attempts() + 1;
-            keep(PopDelivery.of(key, offset, attempts, terms), changes);
+            store(PopDelivery.of(key, offset, attempts, attributes), changes);
         }
     }
 
-    /** Tells the offset once for all receipts of a queue that follow each other. */
-    private final class Settled implements PopCodec.Receipts {
+    /**
+     * Settles receipts, and updates the consumer offset once for each run of receipts from the same
+     * queue.
+     */
+    private final class SettlementApplier implements PopCodec.ReceiptVisitor {
         private final StateChanges changes;
         private @Nullable QueueKey last;
 
-        Settled(StateChanges changes) {
+        SettlementApplier(StateChanges changes) {
             this.changes = changes;
         }
 
         @Override
         public void accept(QueueKey key, long offset) {
             if (settle(key, offset, changes) && !key.equals(last)) {
-                tell();
+                flushOffset();
                 last = key;
             }
         }
 
-        void tell() {
+        void flushOffset() {
             if (last != null) {
-                tellOffset(last, changes);
+                updateOffset(last, changes);
             }
         }
     }
@@ -188,7 +201,7 @@ final class PopState {
         PopQueue queue = queues.get(new QueueKey(receipt.group(), receipt.queue()));
         PopDelivery before = queue == null ? null : queue.delivery(receipt.offset());
         if (before != null) {
-            keep(before.again(receipt.popTimeMs(), invisibleMs, suspends), changes);
+            store(before.renewed(receipt.popTimeMs(), invisibleMs, suspends), changes);
         }
     }
 
@@ -201,7 +214,9 @@ final class PopState {
     }
 
     /**
-     * @return whether a consumer had it
+     * Removes an open delivery.
+     *
+     * @return false if the message had no open delivery
      */
     private boolean settle(QueueKey key, long offset, StateChanges changes) {
         PopQueue queue = queues.get(key);
@@ -215,7 +230,7 @@ final class PopState {
         return true;
     }
 
-    private void keep(PopDelivery delivery, StateChanges changes) {
+    private void store(PopDelivery delivery, StateChanges changes) {
         byte[] key = key(delivery.receipt());
         if (put(delivery)) {
             changes.putNew(key, delivery.encode());
@@ -225,7 +240,9 @@ final class PopState {
     }
 
     /**
-     * @return whether no consumer had the message before
+     * Adds or replaces an open delivery.
+     *
+     * @return true if the message had no open delivery before
      */
     private boolean put(PopDelivery delivery) {
         PopReceipt receipt = delivery.receipt();
@@ -239,7 +256,7 @@ final class PopState {
         return before == null;
     }
 
-    private void tellOffset(QueueKey key, StateChanges changes) {
+    private void updateOffset(QueueKey key, StateChanges changes) {
         offsets.put(key, queue(key).settledTo(), changes);
         listener.changed(key, false);
     }

@@ -7,9 +7,9 @@ import io.waystation.spi.log.EntryKind;
 
 import java.util.List;
 
-/** Decides what becomes of messages that were given out by POP. For the executor. */
+/** Writes changes to open POP deliveries and to request modes. Confined to the group's executor. */
 final class PopWriter {
-    static final Refusal UNKNOWN =
+    static final Refusal RECEIPT_UNKNOWN =
             new Refusal(
                     Reason.RECEIPT_UNKNOWN,
                     "the message is already acknowledged, or its invisibility has expired");
@@ -33,7 +33,7 @@ final class PopWriter {
         this.clock = clock;
     }
 
-    /** Gives a delivery another time from now on; gives the time in its new receipt. */
+    /** Restarts a delivery's invisible time, and replies with the POP time of its new receipt. */
     void changeInvisible(
             PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply) {
         if (pipeline.isFull()) {
@@ -44,11 +44,11 @@ final class PopWriter {
         BatchBuilder batch = pipeline.open(length);
         PopDelivery delivery = overlay.delivery(receipt);
         if (delivery == null) {
-            reply.refused(UNKNOWN);
+            reply.refused(RECEIPT_UNKNOWN);
             return;
         }
         long popTimeMs = Math.max(clock.wallMs(), receipt.popTimeMs() + 1);
-        putInvisible(batch, overlay, delivery.again(popTimeMs, invisibleMs, suspends));
+        putInvisible(batch, overlay, delivery.renewed(popTimeMs, invisibleMs, suspends));
         pipeline.complete(reply.with(popTimeMs));
     }
 
@@ -61,19 +61,22 @@ final class PopWriter {
         overlay.putDelivery(next.receipt(), next, position);
     }
 
-    /** Writes a message that takes the place of a delivery, unless that is settled by then. */
+    /**
+     * Writes a retry or dead-letter message and settles the delivery in the same record. Refused if
+     * the delivery is already settled.
+     */
     void replace(PopReceipt receipt, SendCommand message) {
         if (pipeline.isFull()) {
             message.refused(busy());
             return;
         }
-        message.with(new Settlement(receipt));
+        message.setEffect(new Settlement(receipt));
         sends.send(message);
     }
 
     void putMode(RequestMode mode, Completion completion) {
         if (mode.equals(state.pops().mode(mode.group(), mode.topic()))) {
-            pipeline.completeLater(completion);
+            pipeline.completeAfterCommit(completion);
             return;
         }
         int length = PopCodec.modeLength(mode);
@@ -97,7 +100,7 @@ final class PopWriter {
         return new Refusal(Reason.BUSY, "too many uncommitted writes");
     }
 
-    private final class Settlement implements Effect {
+    private final class Settlement implements SendEffect {
         private final PopReceipt receipt;
 
         Settlement(PopReceipt receipt) {
@@ -110,7 +113,7 @@ final class PopWriter {
         }
 
         @Override
-        public boolean isVoid() {
+        public boolean isObsolete() {
             return overlay.delivery(receipt) == null;
         }
 

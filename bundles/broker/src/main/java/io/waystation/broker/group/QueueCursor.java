@@ -1,8 +1,8 @@
 package io.waystation.broker.group;
 
 /**
- * The next offset of a queue with all that the master has decided, committed or not. For the
- * executor.
+ * Assigns the offsets of one queue on the master, counting both committed and uncommitted messages.
+ * Confined to the group's executor.
  */
 final class QueueCursor {
     private static final long NO_BATCH = -1;
@@ -22,7 +22,9 @@ final class QueueCursor {
     }
 
     /**
-     * @return whether this is the first message of the batch for this queue
+     * Records that the given batch writes to this queue, saving the next offset for {@link #undo}.
+     *
+     * @return true for the batch's first message in this queue
      */
     boolean enter(long batchNumber) {
         if (batch == batchNumber) {
@@ -37,11 +39,11 @@ final class QueueCursor {
         return next;
     }
 
-    long take() {
+    long assignOffset() {
         return next++;
     }
 
-    /** Gives back what the batch that was entered last has taken. */
+    /** Releases the offsets assigned to the most recent batch. */
     void undo() {
         next = nextBeforeBatch;
         batch = NO_BATCH;

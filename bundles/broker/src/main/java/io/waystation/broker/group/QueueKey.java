@@ -1,4 +1,6 @@
 package io.waystation.broker.group;
 
-/** A queue as a consumer group knows it: by its name in the group's log. */
+/**
+ * A pair of a consumer group and a queue identifier, as returned by {@link TopicSettings#queue}.
+ */
 record QueueKey(String group, long queue) {}

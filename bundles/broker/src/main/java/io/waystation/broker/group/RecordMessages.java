@@ -17,32 +17,35 @@ import java.util.function.Predicate;
 
 /** Finds the messages in the records of a log tail, applied or not. Not thread-safe. */
 public final class RecordMessages {
-    /** Of the system flag in a stored message. */
+    /** Byte offset of the system flag within a stored message. */
     private static final int SYSTEM_FLAG_AT = 36;
 
     private final Set<Long> recalled = new HashSet<>();
     private final Set<Long> openHalves = new HashSet<>();
     private final Set<Long> endedBeforeStart = new HashSet<>();
-    private final boolean isWholeLog;
+    private final boolean isEntireLog;
     private long start = Long.MAX_VALUE;
 
-    /** Creates a reader for a tail, whose group still has everything before it. */
+    /** Creates a reader for a log tail, assuming that the group still has all earlier records. */
     public RecordMessages() {
         this(false);
     }
 
-    private RecordMessages(boolean isWholeLog) {
-        this.isWholeLog = isWholeLog;
+    private RecordMessages(boolean isEntireLog) {
+        this.isEntireLog = isEntireLog;
     }
 
-    /** Creates a reader for the log of a retained store, of which its group may have nothing. */
+    /**
+     * Creates a reader for the entire log of a retained store. The group may have none of its
+     * records.
+     */
     public static RecordMessages ofWholeLog() {
         return new RecordMessages(true);
     }
 
     /**
-     * Notes a record's recalls and transactions. Call it for all records of the tail before reading
-     * any.
+     * Collects a record's recalls and transactions. Call it for all records of the tail before
+     * reading any of them.
      */
     public void survey(BatchRecord record) {
         start = Math.min(start, record.position());
@@ -56,7 +59,7 @@ public final class RecordMessages {
             } else if (entries.kind() == EntryKind.HALF_END) {
                 openHalves.remove(endedPosition(entries));
             }
-            if (isWholeLog
+            if (isEntireLog
                     && (entries.kind() == EntryKind.TIMER_END
                             || entries.kind() == EntryKind.HALF_END)
                     && endedPosition(entries) < start) {
@@ -67,8 +70,8 @@ public final class RecordMessages {
     }
 
     /**
-     * A delivered message directly precedes the end of its timer; a recall comes before the due
-     * time.
+     * Returns whether a {@code TIMER_END} entry is a delivery rather than a recall. A delivery
+     * directly follows its message, and is not written before the due time.
      */
     private static boolean isDelivery(
             BatchRecord record, BatchRecord.Entries end, boolean isAfterMessage) {
@@ -80,9 +83,9 @@ public final class RecordMessages {
     }
 
     /**
-     * In their order; their bytes are those of the record.
+     * Returns the messages of a record in log order. They share their bytes with the record.
      *
-     * @param term of the record's frame
+     * @param term the term of the record's frame
      */
     public List<KeptMessage> read(Term term, BatchRecord record) {
         List<KeptMessage> messages = new ArrayList<>();
@@ -107,8 +110,9 @@ public final class RecordMessages {
                 case EntryKind.TIMER_END -> {
                     if (isDelivery(record, entries, isAfterMessage)) {
                         KeptMessage last = messages.removeLast();
-                        // Otherwise the timer is read too, or is known to the new master.
-                        boolean isOnlyCopy = isWholeLog && endedPosition(entries) < start;
+                        // Unless this is the only copy, the timer entry is also read or the new
+                        // master already has it.
+                        boolean isOnlyCopy = isEntireLog && endedPosition(entries) < start;
                         messages.add(
                                 new KeptMessage(
                                         Kind.DELIVERED,
@@ -121,7 +125,7 @@ public final class RecordMessages {
                     // The new master resolves a transaction itself if it began before the tail.
                     if (isAfterMessage
                             && messages.getLast().kind() == Kind.DELIVERED
-                            && (isWholeLog || endedPosition(entries) >= start)) {
+                            && (isEntireLog || endedPosition(entries) >= start)) {
                         KeptMessage committed = messages.removeLast();
                         messages.add(new KeptMessage(Kind.DELIVERED, term, committed.message(), 0));
                     }

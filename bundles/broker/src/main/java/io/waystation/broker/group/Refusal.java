@@ -1,29 +1,31 @@
 package io.waystation.broker.group;
 
 /**
- * Why a command was not carried out: nothing of it is in the log, or it is not known whether it is.
+ * The reason why a command failed. None of its entries is in the log, unless the reason is {@link
+ * Reason#IN_DOUBT}.
  *
- * @param text for the person who reads the client's error
+ * @param text the error message for the client
  */
 public record Refusal(Reason reason, String text) {
 
-    /** What the caller may do about it. */
+    /** The category of a refusal, which determines how the caller can react. */
     public enum Reason {
-        /** Too much is waiting: try again a little later. */
+        /** The group is overloaded. Retry after a short delay. */
         BUSY,
         /**
-         * This node is not the group's master, or has no strategy: try again, here or elsewhere.
+         * This node is not the group's master, or has no strategy attached. Retry on this or
+         * another node.
          */
         NOT_MASTER,
         /**
-         * It was under way when this node ceased to be master, or when too few replicas were left
-         * for the promise that was given: it may be carried out, or not. The only reason that
-         * leaves that open.
+         * The command may or may not take effect. It was in flight when this node stopped being
+         * master, or when too few replicas remained for the durability guarantee. No other reason
+         * leaves the outcome unknown.
          */
         IN_DOUBT,
         /** The group is stopping or has failed on this node. */
         STOPPED,
-        /** No room on the disk: goes on by itself when there is. */
+        /** The disk is almost full. Writes resume automatically once space is freed. */
         DISK_FULL,
         TOPIC_UNKNOWN,
         TOPIC_ILLEGAL,
@@ -31,15 +33,21 @@ public record Refusal(Reason reason, String text) {
         NO_PERMISSION,
         QUEUE_OUT_OF_RANGE,
         TOO_LARGE,
-        /** The delivery is settled, was given another time, or never was. */
+        /** The receipt's delivery is already settled, has a newer receipt, or never existed. */
         RECEIPT_UNKNOWN,
-        /** What it was about is over, or no longer open to it. */
+        /**
+         * The scheduled message or transaction has already ended, or no longer accepts this
+         * command.
+         */
         OVER,
-        /** Any other request that cannot be carried out as it is. */
+        /** The request is invalid for any other reason. */
         INVALID
     }
 
-    /** For what was under way when others are refused by this. */
+    /**
+     * Returns the {@code IN_DOUBT} variant of this refusal, for commands that were already
+     * proposed.
+     */
     Refusal inDoubt() {
         return new Refusal(Reason.IN_DOUBT, text + "; it is not known whether this is stored");
     }

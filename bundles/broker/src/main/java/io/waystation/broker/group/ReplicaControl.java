@@ -14,24 +14,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Queries and restricts this replica's part in replication. Thread-safe; never blocks. */
+/** Queries and restricts this replica's role in replication. Thread-safe; never blocks. */
 public final class ReplicaControl {
-    private final Participation participation;
+    private final ReplicaLifecycle lifecycle;
     private final SerialExecutor executor;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
     private final Overlay overlay;
 
     ReplicaControl(
-            Participation participation, SerialExecutor executor, Posts posts, Overlay overlay) {
-        this.participation = participation;
+            ReplicaLifecycle lifecycle,
+            SerialExecutor executor,
+            CommandDispatcher dispatcher,
+            Overlay overlay) {
+        this.lifecycle = lifecycle;
         this.executor = executor;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
         this.overlay = overlay;
     }
 
-    /** Whether the controller has responded to this replica since its store was opened. */
+    /** Returns whether the controller has responded to this replica since its store was opened. */
     public boolean hasReachedController() {
-        return participation.hasReachedController();
+        return lifecycle.hasReachedController();
     }
 
     /**
@@ -39,12 +42,12 @@ public final class ReplicaControl {
      * the refusal that the write would get.
      */
     public void whenWritable(Runnable action, Consumer<Refusal> refused) {
-        posts.post(
+        dispatcher.post(
                 () -> {
                     try {
-                        Objects.requireNonNull(participation.attached())
+                        Objects.requireNonNull(lifecycle.attached())
                                 .replica()
-                                .checkWritable(participation.term());
+                                .checkWritable(lifecycle.term());
                     } catch (WaystationException e) {
                         refused.accept(
                                 new Refusal(Refusal.Reason.BUSY, String.valueOf(e.getMessage())));
@@ -60,22 +63,22 @@ public final class ReplicaControl {
      * Refused unless this replica is master.
      */
     public void proposedEnd(long queue, Reply<Long> reply) {
-        posts.post(() -> reply.done(overlay.nextOffset(queue)), reply::refused);
+        dispatcher.post(() -> reply.done(overlay.nextOffset(queue)), reply::refused);
     }
 
     /** Returns how certain this replica's mastership is. Call it on the group's executor. */
     public MasterClaim claim(long nowNs) {
-        AttachedReplica attached = participation.attached();
-        if (attached == null || !participation.isMaster()) {
+        AttachedReplica attached = lifecycle.attached();
+        if (attached == null || !lifecycle.isMaster()) {
             return MasterClaim.NONE;
         }
-        long leaseNs = attached.decisions().leaseUntilNs(participation.term());
+        long leaseNs = attached.decisions().leaseUntilNs(lifecycle.term());
         if (attached.strategy().isSelfElected()
                 || (leaseNs != Long.MIN_VALUE && nowNs - leaseNs < 0)) {
             return MasterClaim.CONFIRMED;
         }
         try {
-            attached.replica().checkWritable(participation.term());
+            attached.replica().checkWritable(lifecycle.term());
             return MasterClaim.UNCONFIRMED;
         } catch (WaystationException fenced) {
             return MasterClaim.NONE;
@@ -83,38 +86,39 @@ public final class ReplicaControl {
     }
 
     /**
-     * Takes a replica with wrong data out of the group. It never serves as master again. If the
-     * replicas elect their own master, it keeps its vote until the others have a quorum without it,
-     * because a rebuilt replica needs that quorum to rejoin. Call repeatedly until it has stopped.
+     * Withdraws a replica with incorrect data from the group; it never serves as master again. If
+     * the replicas elect their own master, it keeps its vote until the others have a quorum without
+     * it, because a rebuilt replica needs that quorum to rejoin. Call this method repeatedly until
+     * the replica has stopped.
      *
-     * @param successor takes over if this replica wins such an election meanwhile; null if none is
-     *     known
+     * @param successor the node to hand over to if this replica wins an election meanwhile; null if
+     *     none is known
      * @param healthy the other replicas that are in sync and will keep voting
-     * @param whenStopped called on the group's executor if the log is no longer written
+     * @param whenStopped called on the group's executor once the log is no longer written
      */
     public void withdraw(@Nullable NodeId successor, Set<NodeId> healthy, Runnable whenStopped) {
         executor.execute(
                 () -> {
-                    participation.barFromMastership();
-                    AttachedReplica attached = participation.attached();
+                    lifecycle.barFromMastership();
+                    AttachedReplica attached = lifecycle.attached();
                     if (attached != null && attached.isNeededForQuorum(healthy)) {
                         attached.decisions().handOverSelfElected(successor);
-                    } else if (attached != null || participation.isStopped()) {
-                        participation.stop(whenStopped);
+                    } else if (attached != null || lifecycle.isStopped()) {
+                        lifecycle.stop(whenStopped);
                     }
                 });
     }
 
     /** Returns the group's options in the configuration document; empty while they are unknown. */
     public Map<String, String> options() {
-        AttachedReplica attached = participation.attached();
+        AttachedReplica attached = lifecycle.attached();
         Map<String, String> options = attached == null ? null : attached.decisions().options();
         return options == null ? Map.of() : options;
     }
 
-    /** As {@link #handOver}; replicas that elect their own master prefer the given successor. */
+    /** Like {@link #handOver}, but a self-electing group prefers the given successor. */
     public void handOverTo(NodeId successor) {
-        AttachedReplica attached = participation.attached();
+        AttachedReplica attached = lifecycle.attached();
         if (attached != null && attached.strategy().isSelfElected()) {
             attached.decisions().handOverSelfElected(successor);
         } else {
@@ -124,23 +128,23 @@ public final class ReplicaControl {
 
     /** Returns the progress of the log's writes. */
     public List<DiskActivity> diskActivities() {
-        return participation.log().activities();
+        return lifecycle.log().activities();
     }
 
     /** Returns the group's executor while this replica is master. */
     public Optional<SerialExecutor> masterExecutor() {
-        return participation.isMaster() ? Optional.of(executor) : Optional.empty();
+        return lifecycle.isMaster() ? Optional.of(executor) : Optional.empty();
     }
 
-    /** Returns the in-sync set as far as this replica knows it. */
+    /** Returns the in-sync set as last reported to this replica. */
     public Set<NodeId> inSync() {
-        return participation.inSync();
+        return lifecycle.inSync();
     }
 
-    /** Asks for another in-sync replica to become master if this one is. */
+    /** Requests a hand-over to another in-sync replica if this replica is master. */
     public void handOver() {
-        AttachedReplica attached = participation.attached();
-        if (attached != null && participation.isMaster()) {
+        AttachedReplica attached = lifecycle.attached();
+        if (attached != null && lifecycle.isMaster()) {
             boolean unused = attached.decisions().handOver();
         }
     }

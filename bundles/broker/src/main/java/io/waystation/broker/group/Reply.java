@@ -1,9 +1,9 @@
 package io.waystation.broker.group;
 
 /**
- * Takes the result of a command, under the rules of {@link Completion}.
+ * Receives the result of a command. The threading rules of {@link Completion} apply.
  *
- * @param <T> what the command results in
+ * @param <T> the result type
  */
 public interface Reply<T> {
 
@@ -11,7 +11,10 @@ public interface Reply<T> {
 
     void refused(Refusal refusal);
 
-    /** A completion that gives this result. */
+    /**
+     * Returns a completion that passes the given result to this reply on commit, and forwards a
+     * refusal.
+     */
     default Completion with(T result) {
         return new Completion() {
             @Override

@@ -1,10 +1,10 @@
 package io.waystation.broker.group;
 
 /**
- * How the members of a consumer group ask for the messages of a topic.
+ * The mode in which a consumer group consumes a topic.
  *
- * @param isPop by POP; else by pull
- * @param sharedQueues RocketMQ's popShareQueueNum: by POP, how many members behind it in the list
- *     share their queues with a member; 0 or less = all share all
+ * @param isPop true for POP, false for pull
+ * @param sharedQueues RocketMQ's {@code popShareQueueNum}: with POP, each member also reads the
+ *     queues of this many following members; 0 or less means that all members read all queues
  */
 public record RequestMode(String group, String topic, boolean isPop, int sharedQueues) {}

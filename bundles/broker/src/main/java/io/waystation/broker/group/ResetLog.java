@@ -22,7 +22,7 @@ public final class ResetLog {
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
     private final NodeEnvironment environment;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
 
     /** A reset of one consumer group in one queue. */
     public record Reset(String group, long queue, long offset) {}
@@ -32,17 +32,17 @@ public final class ResetLog {
             BatchPipeline pipeline,
             OffsetWriter offsets,
             NodeEnvironment environment,
-            Posts posts) {
+            CommandDispatcher dispatcher) {
         this.store = store;
         this.pipeline = pipeline;
         this.offsets = offsets;
         this.environment = environment;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
     }
 
     /** Sets a consumer group's offsets, and marks them as not yet adopted. */
     public void begin(String group, long[] queues, long[] targets, Completion completion) {
-        posts.post(
+        dispatcher.post(
                 () -> {
                     write(group, queues, targets);
                     offsets.update(group, queues, targets, completion);
@@ -50,12 +50,16 @@ public final class ResetLog {
                 completion::refused);
     }
 
-    /** Removes a mark. If that fails, the next master may redeliver uncommitted messages. */
+    /**
+     * Marks a reset as adopted. If this write fails, the next master may redeliver messages whose
+     * offsets are not committed.
+     */
     public void end(String group, long queue) {
-        posts.post(() -> write(group, new long[] {queue}, new long[] {ADOPTED}), refusal -> {});
+        dispatcher.post(
+                () -> write(group, new long[] {queue}, new long[] {ADOPTED}), refusal -> {});
     }
 
-    /** Returns the committed marks; may read the disk. */
+    /** Returns the committed resets that are not adopted yet. May read from disk. */
     public List<Reset> pending() {
         List<Reset> pending = new ArrayList<>();
         StateKeys.scan(

@@ -5,16 +5,16 @@ import io.waystation.broker.group.retention.RetentionStatus;
 /** An operator's retention commands. Thread-safe; a replica that is not master refuses them. */
 public final class RetentionControl {
     private final RetentionWriter writer;
-    private final Posts posts;
+    private final CommandDispatcher dispatcher;
 
-    RetentionControl(RetentionWriter writer, Posts posts) {
+    RetentionControl(RetentionWriter writer, CommandDispatcher dispatcher) {
         this.writer = writer;
-        this.posts = posts;
+        this.dispatcher = dispatcher;
     }
 
     /** Reports the state of retention, and what the other commands would delete. */
     public void status(Reply<RetentionStatus> reply) {
-        posts.post(() -> reply.done(writer.status()), reply::refused);
+        dispatcher.post(() -> reply.done(writer.status()), reply::refused);
     }
 
     /**
@@ -24,17 +24,17 @@ public final class RetentionControl {
      *     deleted, which makes the command idempotent
      */
     public void release(long positionMax, Completion completion) {
-        posts.post(() -> writer.release(positionMax, completion), completion::refused);
+        dispatcher.post(() -> writer.release(positionMax, completion), completion::refused);
     }
 
     /** Sets the usage of the fullest disk among the in-sync slaves. */
     public void reportSlaveDisk(DiskUsage usage) {
-        posts.post(() -> writer.slaveDisk(usage), refusal -> {});
+        dispatcher.post(() -> writer.slaveDisk(usage), refusal -> {});
     }
 
     /** Confirms the clock, which ends a pause of age retention. Idempotent. */
     public void resume(Completion completion) {
-        posts.post(() -> writer.resume(completion), completion::refused);
+        dispatcher.post(() -> writer.resume(completion), completion::refused);
     }
 
     /** Returns whether the clock has jumped and is unconfirmed. Call on the master's executor. */

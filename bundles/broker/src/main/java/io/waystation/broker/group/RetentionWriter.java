@@ -1,6 +1,6 @@
 package io.waystation.broker.group;
 
-import static io.waystation.broker.group.RetentionLimits.NOTHING;
+import static io.waystation.broker.group.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.Trimmed.Cause;
 import io.waystation.broker.group.retention.ClockGuard;
@@ -29,12 +29,17 @@ import java.util.function.Supplier;
  * executor.
  */
 final class RetentionWriter {
-    /** Segments are deleted gradually, so the disk shows the effect of a trim only later. */
+    /**
+     * Pause after a trim for disk space. Segments are deleted gradually, so the disk usage drops
+     * only later.
+     */
     private static final long DISK_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long EXPIRY_SCAN_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Regular checkpoints distinguish an idle group from one that was down. */
+    /**
+     * Checkpoint interval. Regular checkpoints distinguish an idle group from one that was down.
+     */
     private static final long CHECKPOINT_MS = TimeUnit.MINUTES.toMillis(10);
 
     /** Bytes of scheduled and half messages that one trim copies; more need further trims. */
@@ -45,11 +50,11 @@ final class RetentionWriter {
     private final BatchPipeline pipeline;
     private final NodeEnvironment environment;
     private final Supplier<GroupSetup.Retention> rules;
-    private final long keptBytesMax;
+    private final long copiedBytesMax;
     private final TrimHolds holds = new TrimHolds();
     private final UnreadScanner unread;
     private final ClockGuard clockGuard;
-    private final TrimReport report;
+    private final TrimReporter report;
     private final RetentionAlarms alarms;
     private RetentionCheckpoint saved = new RetentionCheckpoint(0, 0, 0, 0);
     private volatile long unreadDeleted;
@@ -72,19 +77,18 @@ final class RetentionWriter {
     RetentionWriter(
             Parts parts,
             GroupSetup setup,
-            Participation participation,
+            ReplicaLifecycle lifecycle,
             NodeEnvironment environment) {
         this.parts = parts;
         this.store = parts.store;
         this.pipeline = parts.pipeline;
         this.environment = environment;
-        this.rules = participation::retention;
-        this.keptBytesMax = setup.pending().keptBytesMax();
+        this.rules = lifecycle::retention;
+        this.copiedBytesMax = setup.pending().copiedBytesMax();
         this.unread = new UnreadScanner(parts.state, store, holds::isTracked);
         this.clockGuard = new ClockGuard(environment.clock(), this::hasMessages);
-        this.report = new TrimReport(parts.events, store, environment.clock());
-        this.alarms =
-                new RetentionAlarms(setup.group(), participation.alarms(), Names::isDeadLetter);
+        this.report = new TrimReporter(parts.events, store, environment.clock());
+        this.alarms = new RetentionAlarms(setup.group(), lifecycle.alarms(), Names::isDeadLetter);
     }
 
     TrimHolds holds() {
@@ -100,7 +104,10 @@ final class RetentionWriter {
         return unreadDeleted;
     }
 
-    /** Returns whether the next {@link #check} should not wait for its regular turn. */
+    /**
+     * Returns whether {@link #check} should run at the next tick instead of at its regular
+     * interval.
+     */
     boolean isUrgent() {
         return isUrgent;
     }
@@ -109,7 +116,7 @@ final class RetentionWriter {
         slaveDisk = usage;
     }
 
-    /** Begins a mastership. */
+    /** Loads the last checkpoint and resets the timers when this node becomes master. */
     void start() {
         slaveDisk = DiskUsage.UNLIMITED;
         long lastTimeMs = parts.state.lastTimeMs();
@@ -129,7 +136,7 @@ final class RetentionWriter {
     void check() {
         RetentionLimits limits = limits();
         isUrgent = false;
-        report.look();
+        report.reportIfDue();
         warn(limits);
         // The applied state does not show an uncommitted trim, which would be counted twice.
         if (writesInFlight == 0) {
@@ -138,15 +145,16 @@ final class RetentionWriter {
         }
     }
 
-    /** Deletes everything before a position that no hold needs. */
+    /** Trims the log to the given position, as far as the holds allow. */
     void trim(long position, Completion completion) {
         boolean unused =
                 write(Math.min(position, store.status().appliedPosition()), Cause.OPERATOR, false);
-        pipeline.completeLater(completion);
+        pipeline.completeAfterCommit(completion);
     }
 
     /**
-     * Deletes the oldest messages, read or not, to relieve the disk, but none from a position on.
+     * Deletes the oldest messages, read or not, to free disk space. Nothing at or after {@code
+     * positionMax} is deleted.
      */
     void release(long positionMax, Completion completion) {
         long position = Math.min(positionMax, limits().diskWarning());
@@ -158,7 +166,7 @@ final class RetentionWriter {
                     new Refusal(Refusal.Reason.INVALID, "the space is held by " + holder));
             return;
         }
-        pipeline.completeLater(completion);
+        pipeline.completeAfterCommit(completion);
     }
 
     /** Ends a pause of age retention. */
@@ -172,7 +180,7 @@ final class RetentionWriter {
                         alarms.notPaused();
                     });
         }
-        pipeline.completeLater(completion);
+        pipeline.completeAfterCommit(completion);
     }
 
     RetentionStatus status() {
@@ -191,7 +199,7 @@ final class RetentionWriter {
 
     private RetentionLimits limits() {
         GroupSetup.Retention current = rules.get();
-        DiskUsage own = parts.disk.look();
+        DiskUsage own = parts.disk.poll();
         // A slave's disk never causes unread messages to be deleted automatically.
         DiskUsage disk = current.deletesUnreadForSpace() ? own : own.fuller(slaveDisk);
         return new RetentionLimits(current, store.finder(), disk, clockGuard.poll());
@@ -220,12 +228,12 @@ final class RetentionWriter {
     }
 
     private void enforce(RetentionLimits limits) {
-        long byAge = clockGuard.isPaused() ? NOTHING : limits.byAge();
+        long byAge = clockGuard.isPaused() ? NO_TRIM : limits.byAge();
         long bySize = limits.bySize();
         long byDisk = byDisk(limits);
         long to = Math.max(byAge, Math.max(bySize, byDisk));
         Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : Cause.DISK;
-        boolean isDiskPressure = byDisk != NOTHING;
+        boolean isDiskPressure = byDisk != NO_TRIM;
         if (nowNs() - nextDiskTrimNs >= 0) {
             holder = null;
         }
@@ -238,24 +246,27 @@ final class RetentionWriter {
         boolean keepsUnread = !limits.rules().deletesUnreadForSpace();
         // Deleting more consumed data than necessary is better than refusing sends.
         boolean isDue = nowNs() - nextDiskTrimNs >= 0 || (keepsUnread && parts.disk.isFull());
-        long wanted = isDue ? limits.byDisk() : NOTHING;
-        if (wanted <= store.status().trimmedPosition()) {
-            return NOTHING;
+        long target = isDue ? limits.byDisk() : NO_TRIM;
+        if (target <= store.status().trimmedPosition()) {
+            return NO_TRIM;
         }
-        long position = keepsUnread ? unread.firstPosition(wanted) : wanted;
-        return store.finder().bytesBefore(position) > 0 ? position : NOTHING;
+        long position = keepsUnread ? unread.firstPosition(target) : target;
+        return store.finder().bytesBefore(position) > 0 ? position : NO_TRIM;
     }
 
-    /** Writes a trim that goes as far towards a position as is allowed; false if none is. */
-    private boolean write(long wanted, Cause cause, boolean isDiskPressure) {
+    /**
+     * Writes a trim to the given position, or as close to it as allowed. Returns false if no trim
+     * is possible.
+     */
+    private boolean write(long target, Cause cause, boolean isDiskPressure) {
         long trimmed = store.status().trimmedPosition();
-        long position = wanted > trimmed ? allowed(wanted, trimmed, isDiskPressure) : NOTHING;
+        long position = target > trimmed ? allowed(target, trimmed, isDiskPressure) : NO_TRIM;
         if (position <= trimmed) {
             return false;
         }
         Unread deleted = unread.before(position);
         long total = unreadDeleted + deleted.messages();
-        Runnable reported = report.of(trimmed, position, cause);
+        Runnable reported = report.reportTask(trimmed, position, cause);
         BatchBuilder batch =
                 pipeline.open(
                         Long.BYTES
@@ -276,13 +287,13 @@ final class RetentionWriter {
     }
 
     /** Limits a trim by the holds, and by the scheduled and half messages that must be copied. */
-    private long allowed(long wanted, long trimmed, boolean isDiskPressure) {
-        TrimHolds.Limit limit = holds.limit(wanted, isDiskPressure);
+    private long allowed(long target, long trimmed, boolean isDiskPressure) {
+        TrimHolds.Limit limit = holds.limit(target, isDiskPressure);
         holder = limit.holder();
         if (limit.position() <= trimmed) {
-            return NOTHING;
+            return NO_TRIM;
         }
-        long position = parts.pending.trimLimit(limit.position(), COPY_BYTES_MAX, keptBytesMax);
+        long position = parts.pending.trimLimit(limit.position(), COPY_BYTES_MAX, copiedBytesMax);
         isUrgent = position > trimmed && position < limit.position();
         if (position <= trimmed) {
             holder = "scheduled and half messages (broker.retention.pendingBytes)";
@@ -315,10 +326,13 @@ final class RetentionWriter {
         }
     }
 
-    /** A write that fails is repeated by a later check, here or on the next master. */
+    /**
+     * Runs an action once everything written so far is committed. If the write fails, the action is
+     * skipped and a later check repeats the write, on this or the next master.
+     */
     private void afterCommit(Runnable action) {
         writesInFlight++;
-        pipeline.completeLater(
+        pipeline.completeAfterCommit(
                 new Completion() {
                     @Override
                     public void committed() {
@@ -341,8 +355,8 @@ final class RetentionWriter {
         }
     }
 
-    private boolean hasState(byte letter) {
-        byte[] prefix = StateKeys.prefix(letter);
+    private boolean hasState(byte keyPrefix) {
+        byte[] prefix = StateKeys.prefix(keyPrefix);
         boolean[] isFound = {false};
         store.state()
                 .scan(

@@ -3,11 +3,12 @@ package io.waystation.broker.group;
 import java.util.List;
 
 /**
- * Messages for one queue: stored one behind the other in one record, or not at all. The sender
- * subclasses it to be told; {@link #committed} finds results in this object and in the drafts.
+ * A request to store messages in one queue. They are written consecutively in one record, or not at
+ * all. The sender subclasses it to receive the outcome; when {@link #committed} is called, the
+ * results are available from this object and its drafts.
  */
 public abstract class SendCommand implements Completion {
-    /** For {@link #queueId}: the group chooses the queue. */
+    /** The value of {@link #queueId} that lets the broker choose the queue. */
     public static final int ANY_QUEUE = -1;
 
     private final String topic;
@@ -15,13 +16,15 @@ public abstract class SendCommand implements Completion {
     private final int topicQueues;
     private int queueId;
     private long storeTimeMs;
-    private Effect effect = Effect.NONE;
+    private SendEffect effect = SendEffect.NONE;
 
     /**
-     * @param topic a legal name
-     * @param queueId of the topic, or {@link #ANY_QUEUE}
-     * @param topicQueues how many queues the sender would like when the topic has to be made
-     * @param messages at least one
+     * Creates a send command.
+     *
+     * @param topic a legal topic name
+     * @param queueId a queue id of the topic, or {@link #ANY_QUEUE}
+     * @param topicQueues the requested number of queues if the topic must be created
+     * @param messages at least one message
      */
     protected SendCommand(String topic, int queueId, int topicQueues, List<MessageDraft> messages) {
         this.topic = topic;
@@ -34,7 +37,9 @@ public abstract class SendCommand implements Completion {
         return topic;
     }
 
-    /** Once completed: where the messages are. */
+    /**
+     * Returns the queue id. After completion, this is the queue in which the messages were stored.
+     */
     public final int queueId() {
         return queueId;
     }
@@ -43,16 +48,16 @@ public abstract class SendCommand implements Completion {
         return messages;
     }
 
-    /** Once completed: the time that the group gave the messages. */
+    /** Returns the store time assigned to the messages, once the command has completed. */
     public final long storeTimeMs() {
         return storeTimeMs;
     }
 
-    final void with(Effect also) {
-        effect = also;
+    final void setEffect(SendEffect newEffect) {
+        effect = newEffect;
     }
 
-    final Effect effect() {
+    final SendEffect effect() {
         return effect;
     }
 
@@ -71,7 +76,7 @@ public abstract class SendCommand implements Completion {
         return topicQueues;
     }
 
-    /** Memory that waits with this command. */
+    /** Returns the estimated memory in bytes that this command holds while it is queued. */
     final long bytes() {
         long bytes = effect.lengthMax();
         for (int i = 0; i < messages.size(); i++) {
@@ -82,7 +87,7 @@ public abstract class SendCommand implements Completion {
         return bytes;
     }
 
-    final void place(int atQueue, long atTimeMs) {
+    final void setResult(int atQueue, long atTimeMs) {
         queueId = atQueue;
         storeTimeMs = atTimeMs;
     }

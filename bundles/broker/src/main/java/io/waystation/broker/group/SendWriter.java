@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-/** Decides on sends and writes their messages. For the executor. */
+/** Validates sends and writes their messages. Confined to the group's executor. */
 final class SendWriter {
 
     private static final int HELD_MAX = 1 << 16;
@@ -52,7 +52,10 @@ final class SendWriter {
         this.disk = disk;
     }
 
-    /** Writes the messages, or holds them back while too much is uncommitted. */
+    /**
+     * Writes the messages, or queues the send while the pipeline is full. Refuses it with {@code
+     * BUSY} if that queue is full too.
+     */
     void send(SendCommand command) {
         if (!pipeline.isFull() && held.isEmpty()) {
             write(command);
@@ -64,8 +67,8 @@ final class SendWriter {
         }
     }
 
-    /** Something was committed: writes what was held back. */
-    void release() {
+    /** Writes queued sends while the pipeline has capacity. Called after a commit. */
+    void writeHeld() {
         while (!held.isEmpty() && !pipeline.isFull()) {
             write(takeHeld());
         }
@@ -87,29 +90,30 @@ final class SendWriter {
         return disk.isFull(DiskGuard.Write.DELIVERY);
     }
 
-    /** Accounts for the disk space of such a delivery. */
+    /** Accounts for the disk space used to deliver a scheduled or half message. */
     void account(long bytes) {
         disk.account(bytes);
     }
 
     private void write(SendCommand command) {
-        // First, since making room may seal a batch and, if that fails, take back what it decided.
+        // Open the batch before validating. Opening may seal the previous batch, and a failed
+        // proposal rolls back that batch's overlay changes.
         BatchBuilder batch =
                 pipeline.open((int) Math.min(command.bytes(), MessageLimits.STORED_BYTES_MAX));
-        if (command.effect().isVoid()) {
+        if (command.effect().isObsolete()) {
             command.refused(
                     new Refusal(
                             Reason.RECEIPT_UNKNOWN,
                             "the message is already acknowledged or redelivered"));
             return;
         }
-        OpenTopic topic = overlay.open(command.topic());
+        WritableTopic topic = overlay.open(command.topic());
         TopicSettings created = null;
         if (topic == null) {
             created = topics.forFirstSend(command.topic(), command.topicQueues());
-            topic = created == null ? null : new OpenTopic(created);
+            topic = created == null ? null : new WritableTopic(created);
         }
-        Refusal refusal = problemOf(command, topic);
+        Refusal refusal = validate(command, topic);
         if (refusal == null && created != null) {
             refusal = topics.checkNewTopic(created.name());
         }
@@ -125,7 +129,7 @@ final class SendWriter {
         pipeline.complete(command);
     }
 
-    private void put(SendCommand command, OpenTopic topic, BatchBuilder batch) {
+    private void put(SendCommand command, WritableTopic topic, BatchBuilder batch) {
         int queueId = command.queueId();
         if (queueId < 0) {
             queueId = random.nextInt(topic.settings().writeQueues());
@@ -139,13 +143,16 @@ final class SendWriter {
                 deliver(batch, topic, queueId, draft);
             }
         }
-        command.place(queueId, batch.storeTimeMs());
+        command.setResult(queueId, batch.storeTimeMs());
     }
 
-    /** Writes a message that can be read once it is committed; there is room for it. */
-    void deliver(BatchBuilder batch, OpenTopic topic, int queueId, MessageDraft draft) {
+    /**
+     * Appends a message to a queue; it becomes readable once committed. The caller must have
+     * reserved space in the batch.
+     */
+    void deliver(BatchBuilder batch, WritableTopic topic, int queueId, MessageDraft draft) {
         QueueCursor cursor = overlay.cursor(topic, queueId, pipeline.batchNumber());
-        draft.place(queueId, cursor.take(), batch.nextPosition());
+        draft.setLocation(queueId, cursor.assignOffset(), batch.nextPosition());
         encoder.put(batch, draft, topic);
     }
 
@@ -160,30 +167,34 @@ final class SendWriter {
                     new TopicSettings(name, overlay.newTopicNumber(), 1, 1, permissions, 0, false),
                     false);
         }
-        OpenTopic topic = Objects.requireNonNull(overlay.open(name));
+        WritableTopic topic = Objects.requireNonNull(overlay.open(name));
         drafts.forEach(draft -> deliver(batch, topic, 0, draft));
     }
 
-    /** Uses the clock, because the store time stays ahead after the clock is set back. */
+    /**
+     * Returns whether the delivery time is in the future. Compares it with the wall clock, because
+     * the store time stays ahead after the clock is set back.
+     */
     private boolean isScheduled(MessageDraft draft) {
         return draft.deliverAtMs() > 0 && draft.deliverAtMs() > clock.wallMs();
     }
 
-    private void putPending(BatchBuilder batch, OpenTopic topic, int queueId, MessageDraft draft) {
+    private void putPending(
+            BatchBuilder batch, WritableTopic topic, int queueId, MessageDraft draft) {
         MessageDraft.Half half = draft.half();
         long position = batch.nextPosition();
-        // What waits has no place in its queue yet, and none in the bytes that are stored.
-        draft.place(queueId, 0, position);
+        // A pending message has no queue offset yet, so it is stored with offset 0.
+        draft.setLocation(queueId, 0, position);
         if (half == null) {
             encoder.putPending(batch, draft, topic, draft.deliverAtMs());
             return;
         }
         long untilCheckMs = half.immunityMs() < 0 ? transactions.timeoutMs() : half.immunityMs();
         encoder.putPending(batch, draft, topic, clock.wallMs() + untilCheckMs);
-        draft.place(queueId, position, position);
+        draft.setLocation(queueId, position, position);
     }
 
-    private @Nullable Refusal problemOf(SendCommand command, @Nullable OpenTopic topic) {
+    private @Nullable Refusal validate(SendCommand command, @Nullable WritableTopic topic) {
         if (disk.isFullFor(DiskGuard.Write.to(command.topic()), command.bytes())) {
             return new Refusal(
                     Reason.DISK_FULL,
@@ -225,7 +236,7 @@ final class SendWriter {
         return null;
     }
 
-    private int length(List<MessageDraft> messages, OpenTopic topic) {
+    private int length(List<MessageDraft> messages, WritableTopic topic) {
         long length = 0;
         for (int i = 0; i < messages.size(); i++) {
             length += encoder.lengthMax(messages.get(i), topic.nameBytes());

@@ -11,15 +11,18 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * What a replica's state amounts to: topics, groups, offsets, locks, and all that waits. Replicas
- * that have applied the same log have the same.
+ * A digest of a replica's state, including topics, consumer groups, offsets, locks and pending
+ * messages. Replicas that have applied the same log have equal digests.
  *
- * @param position end of what was applied
- * @param sha256 over all keys and values, in hexadecimal
+ * @param position the end of the applied log
+ * @param sha256 the hexadecimal SHA-256 of all keys and values
  */
 public record StateDigest(long position, String sha256) {
 
-    /** Reads all of the state; null when it has changed meanwhile. */
+    /**
+     * Computes the digest of a store's entire state. Returns null if the state changed during the
+     * scan.
+     */
     static @Nullable StateDigest of(GroupStore store) {
         long index = store.appliedIndex();
         long position = store.status().appliedPosition();
@@ -30,7 +33,8 @@ public record StateDigest(long position, String sha256) {
                         all,
                         all,
                         (key, value) -> {
-                            // The lineage has a checksum that a damaged replica may not know.
+                            // Skip the lineage, because it contains a checksum that a damaged
+                            // replica may be unable to compute.
                             if (!LineageState.isKey(key)) {
                                 add(digest, key);
                                 add(digest, value);
@@ -42,7 +46,10 @@ public record StateDigest(long position, String sha256) {
                 : null;
     }
 
-    /** With its length, so that no other keys and values give the same bytes. */
+    /**
+     * Adds bytes to the digest with a length prefix, so that different keys and values cannot
+     * produce the same input.
+     */
     private static void add(MessageDigest digest, byte[] bytes) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).flip());
         digest.update(bytes);

@@ -7,103 +7,126 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 
 /**
- * Keys of the group's durable state; part of the disk format. The first byte is a letter for what
- * it is.
+ * The keys of the group's state table; part of the disk format. The first byte of a key is a letter
+ * that identifies its type. In the layouts below, 0 and 1 are single bytes.
  */
 final class StateKeys {
-    /** Then the name: a topic, as its entry. */
+    /** Prefix of topics. Key: the topic name. Value: the body of the topic's log entry. */
     static final byte TOPIC = 't';
 
-    /** Then the name: a consumer group, as its entry. */
+    /** Prefix of consumer groups. Key: the group name. Value: the body of the group's log entry. */
     static final byte GROUP = 'g';
 
-    /** Then group, 0, int64 queue: int64 offset. */
+    /** Prefix of consumer offsets. Key: group, 0, int64 queue. Value: int64 offset. */
     static final byte OFFSET = 'o';
 
-    /** Then group, 0, int64 queue: int64 offset of a reset that consumers have yet to adopt. */
+    /**
+     * Prefix of offset resets that consumers have not adopted yet. Key: group, 0, int64 queue.
+     * Value: int64 offset.
+     */
     static final byte RESET = 'x';
 
-    /** Then group, 0, int64 queue: name of the client that holds the lock. */
+    /**
+     * Prefix of queue locks. Key: group, 0, int64 queue. Value: the name of the client that holds
+     * the lock.
+     */
     static final byte LOCK = 'l';
 
-    /** Then group, 0, int64 queue: int64 next offset to give out by POP. */
+    /** Prefix of POP positions. Key: group, 0, int64 queue. Value: int64 next offset to deliver. */
     static final byte POP_NEXT = 'q';
 
-    /** Then group, 0, int64 queue, int64 offset: a message that a consumer has by POP. */
+    /**
+     * Prefix of open POP deliveries. Key: group, 0, int64 queue, int64 offset. Value: see {@link
+     * PopDelivery#encode}.
+     */
     static final byte POP_DELIVERY = 'p';
 
-    /** Then group, 0, topic: how the group asks for messages of the topic. */
+    /**
+     * Prefix of request modes. Key: group, 0, topic. Value: the body of the {@code REQUEST_MODE}
+     * entry.
+     */
     static final byte REQUEST_MODE = 'v';
 
     /**
-     * Then int64 due, int64 position of a {@code TIMER}: int32 length of its body, int64 hash of
-     * the message's first key (0 without).
+     * Prefix of scheduled messages. Key: int64 due time, int64 position of the {@code TIMER} entry.
+     * Value: int32 body length, int64 hash of the message's first key (0 if it has none).
      */
     static final byte TIMER = 'd';
 
     /**
-     * Then int64 time of the next check, int64 position of a {@code HALF}: int32 length of its
-     * body, int64 checks so far.
+     * Prefix of half messages. Key: int64 time of the next check, int64 position of the {@code
+     * HALF} entry. Value: int32 body length, int64 number of checks so far.
      */
     static final byte HALF = 'h';
 
     /**
-     * What the log still has to hold, by position. Then 0, int64 position: letter of its list,
-     * int64 due, int32 length of its body. Then 1, int64 position: the body itself, since that part
-     * of the log may be gone; empty when it was damaged.
+     * Prefix of pending messages by position, with two kinds of rows:
+     *
+     * <ul>
+     *   <li>Index. Key: 0, int64 position. Value: the prefix {@link #TIMER} or {@link #HALF}, int64
+     *       due time, int32 body length.
+     *   <li>Copy from the trimmed log. Key: 1, int64 position. Value: the entry body, or empty if
+     *       it was damaged.
+     * </ul>
      */
     static final byte RETAINED = 'r';
 
-    /** int64: bodies before this position are copied; int64 bytes of all copies. */
+    /**
+     * Key of the copy summary. Value: int64 position before which pending messages are copied,
+     * int64 total size of the copies.
+     */
     static final byte[] RETAINED_SUMMARY = {'r', 2};
 
-    /** int64: the highest number a topic ever had. */
+    /** Key of the highest topic number ever assigned, an int64. */
     static final byte[] LAST_TOPIC_NUMBER = {'n'};
 
-    /** int64: store time of the last record. */
+    /** Key of the store time of the last record, an int64. */
     static final byte[] LAST_TIME = {'s'};
 
-    /** int64 position, then the body of the last {@code STRATEGY}. */
-    static final byte[] STRATEGY_END = {'e'};
+    /**
+     * Key of the last strategy barrier. Value: int64 position, then the body of the {@code
+     * STRATEGY} entry.
+     */
+    static final byte[] STRATEGY_BARRIER = {'e'};
 
     private StateKeys() {}
 
-    static byte[] prefix(byte letter) {
-        return new byte[] {letter};
+    static byte[] prefix(byte type) {
+        return new byte[] {type};
     }
 
-    static byte[] named(byte letter, String name) {
+    static byte[] named(byte type, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         byte[] key = new byte[1 + bytes.length];
-        key[0] = letter;
+        key[0] = type;
         System.arraycopy(bytes, 0, key, 1, bytes.length);
         return key;
     }
 
-    static byte[] queue(byte letter, String group, long queue) {
+    static byte[] queue(byte type, String group, long queue) {
         byte[] bytes = group.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(1 + bytes.length + 1 + Long.BYTES)
-                .put(letter)
+                .put(type)
                 .put(bytes)
                 .put((byte) 0)
                 .putLong(queue)
                 .array();
     }
 
-    /** By time: a timer or a half. */
-    static byte[] due(byte letter, Due due) {
+    /** Returns the key of a scheduled or half message in the index by due time. */
+    static byte[] due(byte type, DueEntry due) {
         return ByteBuffer.allocate(1 + 2 * Long.BYTES)
-                .put(letter)
+                .put(type)
                 .putLong(due.timeMs())
                 .putLong(due.position())
                 .array();
     }
 
-    static Due due(byte[] key) {
-        return new Due(number(key, 1), number(key, 1 + Long.BYTES));
+    static DueEntry due(byte[] key) {
+        return new DueEntry(number(key, 1), number(key, 1 + Long.BYTES));
     }
 
-    /** By position: what is retained, or its copy. */
+    /** Returns the key of a pending message's index row or copy, by position. */
     static byte[] retained(boolean isCopy, long position) {
         return ByteBuffer.allocate(2 + Long.BYTES)
                 .put(RETAINED)
@@ -117,7 +140,9 @@ final class StateKeys {
     }
 
     /**
-     * @param end where the queue ends in the key
+     * Decodes the consumer group and queue from a key.
+     *
+     * @param end the index in the key just after the queue identifier
      */
     static QueueKey queueKey(byte[] key, int end) {
         int groupLength = end - 2 - Long.BYTES;
@@ -126,9 +151,9 @@ final class StateKeys {
                 number(key, end - Long.BYTES));
     }
 
-    /** Calls back with every key of a letter and its value. */
-    static void scan(StateTable table, byte letter, BiConsumer<byte[], byte[]> each) {
-        byte[] prefix = prefix(letter);
+    /** Passes each key with the given prefix, and its value, to the consumer. */
+    static void scan(StateTable table, byte type, BiConsumer<byte[], byte[]> each) {
+        byte[] prefix = prefix(type);
         table.scan(
                 prefix,
                 prefix,

@@ -17,7 +17,10 @@ final class StateLimits {
     static final int GROUPS_MAX = 50_000;
     static final int OFFSETS_MAX = 1_000_000;
 
-    /** Existing consumers must be able to retry after applications have used up the topics. */
+    /**
+     * Extra capacity for retry and dead-letter topics, so that existing consumers can retry after
+     * the topic limit is reached.
+     */
     private static final int RETRY_TOPICS_RESERVED = 50_000;
 
     private static final long ALARM_MS = TimeUnit.MINUTES.toMillis(10);
@@ -50,7 +53,8 @@ final class StateLimits {
         String message =
                 "The broker group has reached its limit of %d %s. Delete unused topics and consumer groups."
                         .formatted(limit, subject);
-        // Clients ignore the result of heartbeats and of most offset commits.
+        // Raise an alarm too, because clients ignore the result of heartbeats and of most offset
+        // commits.
         alarms.raise(new ReplicaAlarm("METADATA_LIMIT", subject, count, message), ALARM_MS);
         return new Refusal(Refusal.Reason.INVALID, message);
     }

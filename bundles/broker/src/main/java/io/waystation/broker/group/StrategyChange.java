@@ -14,135 +14,148 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Leads a group from one strategy to another. The master writes a last record, which says so. Once
- * that is committed nothing behind it counts, whoever is master by the old strategy, and the only
- * way on is another {@link Era}, for which each such master asks the controller. Every replica
- * enters it when it hears of it, whatever it has seen of the end before. For the executor.
+ * Moves a group from one replication strategy to another. The master writes a barrier, the final
+ * record of the current strategy epoch. Once the barrier is committed, all later records of the old
+ * strategy are void, whichever master writes them, and each such master requests the next {@link
+ * Era} from the controller. Every replica enters the new epoch when it receives the controller's
+ * decision, even if it has not seen the barrier. Confined to the group's executor.
  */
 final class StrategyChange {
-    private static final long ASK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long REQUEST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NodeId node;
-    private final LogEras eras;
+    private final StrategyEpochs epochs;
     private final SerialExecutor executor;
     private final GroupEvents events;
     private final Participant participant;
-    private boolean isUnderWay;
-    private @Nullable Scheduled nextLook;
+    private boolean isInProgress;
+    private @Nullable Scheduled retry;
 
-    /** What it is about. */
+    /** The replica whose strategy is being changed. */
     interface Participant {
-        /** By which it is one; null without any. */
+        /** Returns the attached strategy, or null if there is none. */
         @Nullable ReplicationStrategy strategy();
 
         boolean isMaster();
 
-        /** Proposes the last record of the era. */
-        void endEra(ReplicationStrategy next, Completion completion);
+        /** Proposes the barrier that ends the current epoch. */
+        void endEpoch(ReplicationStrategy next, Completion completion);
 
-        /** As master, asks for the next era. */
-        void askForNextEra();
+        /** Requests the next epoch from the controller. Called only on the master. */
+        void requestNextEpoch();
 
-        /** Calls {@link StrategyChange#obey} with what is wanted now. */
-        void obey();
+        /** Calls {@link StrategyChange#applyDecision} with the latest desired configuration. */
+        void applyDecision();
 
-        /** Leaves its strategy. */
+        /** Detaches the strategy, and refuses the commands in flight. */
         void leave(Refusal refusal);
 
-        /** Up to where state and messages are complete. */
+        /** Returns the index of the last frame that is applied to the state and the store. */
         long appliedIndex();
     }
 
     StrategyChange(
             NodeId node,
-            LogEras eras,
+            StrategyEpochs epochs,
             SerialExecutor executor,
             GroupEvents events,
             Participant participant) {
         this.node = node;
-        this.eras = eras;
+        this.epochs = epochs;
         this.executor = executor;
         this.events = events;
         this.participant = participant;
     }
 
-    /** Whether a master writes nothing more. */
-    boolean isUnderWay() {
-        return isUnderWay;
+    /** Returns whether a strategy change is in progress, during which the master writes nothing. */
+    boolean isInProgress() {
+        return isInProgress;
     }
 
-    /** Mastership begins or ends: what counts is in the log. */
+    /**
+     * Derives from the log whether a change is in progress. Called when this node becomes master.
+     */
     void reset() {
-        isUnderWay = eras.isOver();
+        isInProgress = epochs.hasEnded();
     }
 
     static Refusal refusal() {
         return new Refusal(Reason.NOT_MASTER, "the group is changing its replication strategy");
     }
 
-    /** Does what the controller wants; harmless at any time. */
-    void obey(DecisionWatch.Orders orders) {
-        if (orders.era().since().compareTo(eras.now().since()) > 0) {
-            enter(orders.era());
-        } else if (participant.isMaster() && eras.isOver()) {
-            participant.askForNextEra();
-            lookAgain();
-        } else if (participant.isMaster() && !isUnderWay) {
-            end(events.strategy(orders.strategy()));
+    /**
+     * Takes the next step towards the desired strategy, if any. Idempotent, and safe to call in any
+     * role.
+     */
+    void applyDecision(DecisionTracker.DesiredConfig desired) {
+        if (desired.era().since().compareTo(epochs.current().since()) > 0) {
+            enterEpoch(desired.era());
+        } else if (participant.isMaster() && epochs.hasEnded()) {
+            participant.requestNextEpoch();
+            scheduleRetry();
+        } else if (participant.isMaster() && !isInProgress) {
+            proposeBarrier(events.strategy(desired.strategy()));
         }
     }
 
-    private void lookAgain() {
-        if (nextLook == null) {
-            nextLook =
+    private void scheduleRetry() {
+        if (retry == null) {
+            retry =
                     executor.schedule(
-                            ASK_AGAIN_NS,
+                            REQUEST_RETRY_NS,
                             () -> {
-                                nextLook = null;
-                                participant.obey();
+                                retry = null;
+                                participant.applyDecision();
                             });
         }
     }
 
-    private void enter(Era next) {
+    private void enterEpoch(Era next) {
         String founder = next.founders().get(node);
         boolean isFounder = founder != null && events.isThisReplica(founder);
         participant.leave(refusal());
-        eras.enter(next, isFounder, participant.appliedIndex());
+        epochs.enter(next, isFounder, participant.appliedIndex());
         events.onStrategy(next.strategy());
     }
 
-    /** From one that elects by itself to another such the way leads over the controller. */
-    private void end(@Nullable ReplicationStrategy next) {
-        ReplicationStrategy now = participant.strategy();
-        if (now == null
+    /**
+     * Proposes the barrier if the desired strategy requires a new epoch. A direct change between
+     * two self-electing strategies is not supported; it must pass through a strategy whose master
+     * the controller elects.
+     */
+    private void proposeBarrier(@Nullable ReplicationStrategy next) {
+        ReplicationStrategy current = participant.strategy();
+        if (current == null
                 || next == null
-                || next.name().equals(now.name())
-                || now.canActAs(next.name())
-                || (now.isSelfElected() && next.isSelfElected())) {
+                || next.name().equals(current.name())
+                || current.canActAs(next.name())
+                || (current.isSelfElected() && next.isSelfElected())) {
             return;
         }
-        isUnderWay = true;
+        isInProgress = true;
         try {
-            participant.endEra(next, new LastRecord());
+            participant.endEpoch(next, new BarrierCompletion());
         } catch (WaystationException e) {
             if (e.category() != Category.RETRY) {
                 throw e;
             }
-            isUnderWay = false;
+            isInProgress = false;
         }
     }
 
-    /** Unless it may be in the log, the master goes on, and tries again with the next tick. */
-    private final class LastRecord implements Completion {
+    /**
+     * Handles the outcome of the barrier. If it is refused and cannot be in the log, the master
+     * resumes writing and retries at the next tick.
+     */
+    private final class BarrierCompletion implements Completion {
         @Override
         public void committed() {
-            participant.obey();
+            participant.applyDecision();
         }
 
         @Override
         public void refused(Refusal refusal) {
-            isUnderWay = refusal.reason() == Reason.IN_DOUBT;
+            isInProgress = refusal.reason() == Reason.IN_DOUBT;
         }
     }
 }

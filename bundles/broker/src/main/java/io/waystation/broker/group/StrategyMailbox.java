@@ -18,32 +18,37 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes what a strategy tells, on any thread, to the group's executor. Commits are merged, but not
- * across anything else that is told, which takes effect after the commits told before it and before
- * those told after it: they may be another master's, at positions where this one had written.
- * Nothing is lost when the executor's queue is full: the engine also looks in before each command
- * and on its timer.
+ * Passes a strategy's events from any thread to the group's executor.
+ *
+ * <p>Commit notifications are coalesced, but never across another event. An event takes effect
+ * after the commits reported before it and before those reported after it, because later commits
+ * may cover another master's records at positions that this node had written.
+ *
+ * <p>No event is lost if the executor's queue is full, because the engine also polls the mailbox
+ * before each command and on its periodic tick.
  */
 final class StrategyMailbox implements ReplicaListener {
     private final SerialExecutor executor;
     private final Receiver receiver;
     private final GroupAlarms.Scope alarms;
     private final AtomicLong committed = new AtomicLong();
-    private final Queue<News> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isDue = new AtomicBoolean();
+    private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean hasPending = new AtomicBoolean();
     private final AtomicBoolean isQueued = new AtomicBoolean();
 
-    /** Changes of mastership that were told and have not taken effect. */
-    private final AtomicInteger masterships = new AtomicInteger();
+    /** The number of mastership changes that were reported but have not taken effect yet. */
+    private final AtomicInteger pendingRoleChanges = new AtomicInteger();
 
     private volatile boolean isClosed;
 
     /**
-     * @param committedBefore what was told to be committed before it
+     * A queued event.
+     *
+     * @param committedBefore the highest commit index reported before the event
      */
-    private record News(long committedBefore, Runnable change) {}
+    private record Event(long committedBefore, Runnable change) {}
 
-    /** The engine's end, on its executor. */
+    /** The engine's handler for the events, called on the group's executor. */
     interface Receiver {
         void committed(long index);
 
@@ -53,7 +58,7 @@ final class StrategyMailbox implements ReplicaListener {
 
         void acknowledged(long position);
 
-        void doubt(String why);
+        void inDoubt(String reason);
 
         void rebuild(NodeId from);
 
@@ -82,90 +87,94 @@ final class StrategyMailbox implements ReplicaListener {
 
     @Override
     public void onMaster(Term term) {
-        tellMastership(() -> receiver.master(term));
+        enqueueRoleChange(() -> receiver.master(term));
     }
 
     @Override
     public void onSlave(Term term, @Nullable NodeId master) {
-        tellMastership(() -> receiver.slave(term, master));
+        enqueueRoleChange(() -> receiver.slave(term, master));
     }
 
     @Override
     public boolean isMastershipKnown() {
-        return masterships.get() == 0;
+        return pendingRoleChanges.get() == 0;
     }
 
-    private void tellMastership(Runnable change) {
-        masterships.incrementAndGet();
-        tell(
+    private void enqueueRoleChange(Runnable change) {
+        pendingRoleChanges.incrementAndGet();
+        enqueue(
                 () -> {
-                    masterships.decrementAndGet();
+                    pendingRoleChanges.decrementAndGet();
                     change.run();
                 });
     }
 
     @Override
     public void onAcknowledged(long position) {
-        tell(() -> receiver.acknowledged(position));
+        enqueue(() -> receiver.acknowledged(position));
     }
 
     @Override
-    public void onDoubt(String why) {
-        tell(() -> receiver.doubt(why));
+    public void onDoubt(String reason) {
+        enqueue(() -> receiver.inDoubt(reason));
     }
 
     @Override
     public void onRebuild(NodeId from) {
-        tell(() -> receiver.rebuild(from));
+        enqueue(() -> receiver.rebuild(from));
     }
 
     @Override
     public void onInSync(Set<NodeId> inSync) {
-        tell(() -> receiver.inSync(inSync));
+        enqueue(() -> receiver.inSync(inSync));
     }
 
     @Override
     public void onFailure(WaystationException cause) {
-        tell(() -> receiver.failed(cause));
+        enqueue(() -> receiver.failed(cause));
     }
 
-    private void tell(Runnable change) {
-        waiting.add(new News(committed.get(), change));
+    private void enqueue(Runnable change) {
+        events.add(new Event(committed.get(), change));
         wake();
     }
 
-    /** Takes what has come; on the executor. */
+    /** Delivers all queued commits and events in order. Must be called on the group's executor. */
     void drain() {
-        if (!isDue.getAndSet(false)) {
+        if (!hasPending.getAndSet(false)) {
             return;
         }
         while (!isClosed) {
-            // Read before the look into the queue: what is told after a change stays behind it.
+            // Read the commit index before polling the queue, so that a commit reported after an
+            // event cannot overtake that event.
             long index = committed.get();
-            News news = waiting.poll();
-            receiver.committed(news == null ? index : news.committedBefore);
-            if (news == null) {
+            Event event = events.poll();
+            receiver.committed(event == null ? index : event.committedBefore);
+            if (event == null) {
                 return;
             }
             if (!isClosed) {
-                news.change.run();
+                event.change.run();
             }
         }
     }
 
-    /** Whether {@link #drain} has something to do. */
-    boolean isDue() {
-        return isDue.get();
+    /** Returns whether {@link #drain} has anything to deliver. */
+    boolean hasPending() {
+        return hasPending.get();
     }
 
-    /** Delivers nothing more: the replica is closed. */
+    /**
+     * Stops delivering events and clears the strategy's alarms, because the replica is being
+     * closed.
+     */
     void close() {
         isClosed = true;
         alarms.clearAll();
     }
 
     private void wake() {
-        isDue.set(true);
+        hasPending.set(true);
         if (isQueued.compareAndSet(false, true)
                 && !executor.execute(
                         () -> {

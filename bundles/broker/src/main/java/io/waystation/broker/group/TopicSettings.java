@@ -4,15 +4,15 @@ import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.route.TopicRoute;
 
 /**
- * A topic as the group's log has it.
+ * The settings of a topic, as stored in the log.
  *
- * @param number of this topic in this group's log: never given to another topic
- * @param readQueues how many queues consumers see, 1 to {@link #QUEUES_MAX}
- * @param writeQueues how many queues producers see, 1 to {@link #QUEUES_MAX}
- * @param permissions {@link #READ}, {@link #WRITE}, {@link #INHERIT}, {@link #LOCAL_FIRST}, {@link
- *     #AUTOMATIC}
- * @param systemFlag RocketMQ's topicSysFlag; kept and given back
- * @param isOrdered RocketMQ's order flag; kept and given back
+ * @param number the topic's number in this group's log, which is never reused for another topic
+ * @param readQueues the number of queues that consumers see, 1 to {@link #QUEUES_MAX}
+ * @param writeQueues the number of queues that producers see, 1 to {@link #QUEUES_MAX}
+ * @param permissions a combination of {@link #READ}, {@link #WRITE}, {@link #INHERIT}, {@link
+ *     #LOCAL_FIRST} and {@link #AUTOMATIC}
+ * @param systemFlag RocketMQ's {@code topicSysFlag}; stored and returned unchanged
+ * @param isOrdered RocketMQ's order flag; stored and returned unchanged
  */
 public record TopicSettings(
         String name,
@@ -25,13 +25,18 @@ public record TopicSettings(
     public static final int READ = 4;
     public static final int WRITE = 2;
 
-    /** Topics made on first send take their settings from one that has this. */
+    /** Permission bit of a template topic, whose settings automatically created topics inherit. */
     public static final int INHERIT = 1;
 
-    /** Clients write and read in their own zone as long as it can be. */
+    /**
+     * Permission bit of a topic that clients write and read in their own zone whenever possible.
+     */
     public static final int LOCAL_FIRST = TopicRoute.LOCAL_FIRST;
 
-    /** Made by a first send; whoever changes it by a command says where it is from then on. */
+    /**
+     * Permission bit of a topic that a send created automatically. Once a command updates the
+     * topic, the operator determines which groups host it.
+     */
     public static final int AUTOMATIC = TopicRoute.AUTOMATIC;
 
     /** These bits of the permissions hold the message type. Earlier releases ignore them. */
@@ -55,7 +60,10 @@ public record TopicSettings(
         return (permissions & AUTOMATIC) != 0;
     }
 
-    /** The name of a queue of this topic in the group's log. */
+    /**
+     * Returns the queue identifier, which combines this topic's number with a queue id and names
+     * the queue in the group's log.
+     */
     public long queue(int queueId) {
         return MessageEntry.queue(number, queueId);
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
-/** Decides on topics and consumer groups and writes what was decided. For the executor. */
+/** Validates and writes changes to topics and consumer groups. Confined to the group's executor. */
 final class TopicWriter {
     private static final int READ_WRITE = TopicSettings.READ | TopicSettings.WRITE;
 
@@ -18,10 +18,12 @@ final class TopicWriter {
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
     private final StateLimits limits;
-    private final Predicate<String> mayMake;
+    private final Predicate<String> mayCreateTopic;
 
     /**
-     * @param mayMake whether a send may make a topic of that name
+     * Creates a writer.
+     *
+     * @param mayCreateTopic returns whether a send may automatically create the named topic
      */
     TopicWriter(
             GroupSetup.Topics rules,
@@ -29,38 +31,39 @@ final class TopicWriter {
             BatchPipeline pipeline,
             OffsetWriter offsets,
             StateLimits limits,
-            Predicate<String> mayMake) {
+            Predicate<String> mayCreateTopic) {
         this.rules = rules;
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.offsets = offsets;
         this.limits = limits;
-        this.mayMake = mayMake;
+        this.mayCreateTopic = mayCreateTopic;
     }
 
     /**
-     * Makes or changes a topic; its number is the group's to choose. An automatic one is made only
-     * where none is.
+     * Creates or updates a topic and assigns its number. Settings marked as automatic never
+     * overwrite an existing topic.
      */
-    void put(TopicSettings wanted, Reply<TopicSettings> reply) {
-        Refusal refusal = problemOf(wanted);
+    void put(TopicSettings requested, Reply<TopicSettings> reply) {
+        Refusal refusal = validate(requested);
         if (refusal != null) {
             reply.refused(refusal);
             return;
         }
-        TopicSettings before = overlay.topic(wanted.name());
+        TopicSettings existing = overlay.topic(requested.name());
         TopicSettings settings =
-                wanted.withNumber(before == null ? overlay.newTopicNumber() : before.number());
-        if (before != null && (settings.equals(before) || settings.isAutomatic())) {
-            pipeline.completeLater(reply.with(before));
+                requested.withNumber(
+                        existing == null ? overlay.newTopicNumber() : existing.number());
+        if (existing != null && (settings.equals(existing) || settings.isAutomatic())) {
+            pipeline.completeAfterCommit(reply.with(existing));
             return;
         }
-        if (before != null && settings.readQueues() > before.readQueues()) {
-            offsets.startInAddedQueues(before, settings.readQueues());
+        if (existing != null && settings.readQueues() > existing.readQueues()) {
+            offsets.startInAddedQueues(existing, settings.readQueues());
         }
         write(pipeline.open(length(settings.name())), settings, false);
         pipeline.complete(reply.with(settings));
-        if (before != null) {
+        if (existing != null) {
             // Offsets are written last in a batch, and would reset a POP delivery that joined it.
             pipeline.seal();
         }
@@ -69,10 +72,11 @@ final class TopicWriter {
     void delete(String name, Completion completion) {
         TopicSettings topic = overlay.topic(name);
         if (topic == null) {
-            pipeline.completeLater(completion);
+            pipeline.completeAfterCommit(completion);
             return;
         }
-        // A new topic of this name must not inherit the retries.
+        // Delete the POP retry topics too, so that a new topic of this name does not inherit their
+        // messages.
         for (TopicSettings retries : overlay.popRetryTopics(name)) {
             write(pipeline.open(length(retries.name())), retries, true);
         }
@@ -80,64 +84,67 @@ final class TopicWriter {
         pipeline.complete(completion);
     }
 
-    /** What a topic is like that is made by a send; null when it is not. */
-    @Nullable TopicSettings forFirstSend(String name, int queuesWanted) {
+    /**
+     * Returns the settings for a topic that a send creates automatically, or null if the send may
+     * not create it.
+     */
+    @Nullable TopicSettings forFirstSend(String name, int requestedQueues) {
         if (Names.isRetry(name) || Names.isDeadLetter(name) || name.equals(Names.TRACE_TOPIC)) {
             return internal(name);
         }
-        if (!rules.isMadeOnFirstSend() || !mayMake.test(name)) {
+        if (!rules.isMadeOnFirstSend() || !mayCreateTopic.test(name)) {
             return null;
         }
-        int queues = Math.clamp(queuesWanted, 1, rules.queues());
+        int queues = Math.clamp(requestedQueues, 1, rules.queues());
         int permissions = READ_WRITE | TopicSettings.AUTOMATIC;
         return new TopicSettings(
                 name, overlay.newTopicNumber(), queues, queues, permissions, 0, false);
     }
 
-    /** Returns why there is no room for another topic, or null. */
+    /** Returns a refusal if the topic limit is reached, or null otherwise. */
     @Nullable Refusal checkNewTopic(String name) {
         return limits.checkNewTopic(name);
     }
 
-    /** What a topic is like that the group makes for itself. */
+    /** Returns the settings for a new internal topic, which has one queue. */
     TopicSettings internal(String name) {
         return new TopicSettings(name, overlay.newTopicNumber(), 1, 1, READ_WRITE, 0, false);
     }
 
-    /** What {@link #write} takes at most. */
+    /** Returns the maximum length of the entry that {@link #write} creates for the given name. */
     static int length(String name) {
         return EntryCodec.SETTINGS_LENGTH_MAX + EntryCodec.textLength(name);
     }
 
-    void write(BatchBuilder batch, TopicSettings topic, boolean isGone) {
+    void write(BatchBuilder batch, TopicSettings topic, boolean isDeleted) {
         long position = batch.nextPosition();
         ByteBuffer out =
                 batch.beginEntry(EntryKind.TOPIC, EntryCodec.VERSION, length(topic.name()));
-        EntryCodec.putTopic(out, topic, isGone);
+        EntryCodec.putTopic(out, topic, isDeleted);
         batch.endEntry();
-        overlay.putTopic(topic.name(), isGone ? null : topic, position);
+        overlay.putTopic(topic.name(), isDeleted ? null : topic, position);
     }
 
-    /** Makes or changes a consumer group and sees to it that its retry topic is there. */
-    void put(ConsumerGroupSettings wanted, Completion completion) {
-        String retryTopic = Names.retryTopic(wanted.name());
-        Refusal refusal = problemOf(wanted);
+    /** Creates or updates a consumer group, and creates its retry topic if that is missing. */
+    void put(ConsumerGroupSettings requested, Completion completion) {
+        String retryTopic = Names.retryTopic(requested.name());
+        Refusal refusal = validate(requested);
         if (refusal != null) {
             completion.refused(refusal);
             return;
         }
-        boolean isNew = !wanted.equals(overlay.group(wanted.name()));
+        boolean isChanged = !requested.equals(overlay.group(requested.name()));
         boolean lacksTopic = overlay.topic(retryTopic) == null;
-        if (!isNew && !lacksTopic) {
-            pipeline.completeLater(completion);
+        if (!isChanged && !lacksTopic) {
+            pipeline.completeAfterCommit(completion);
             return;
         }
-        BatchBuilder batch = pipeline.open(length(wanted.name()) + length(retryTopic));
-        if (isNew) {
-            write(batch, wanted, false);
+        BatchBuilder batch = pipeline.open(length(requested.name()) + length(retryTopic));
+        if (isChanged) {
+            write(batch, requested, false);
         }
         if (lacksTopic) {
-            int queues = wanted.retryQueues();
+            int queues = requested.retryQueues();
             write(
                     batch,
                     new TopicSettings(
@@ -153,42 +160,44 @@ final class TopicWriter {
         pipeline.complete(completion);
     }
 
-    /** Makes a consumer group with default settings unless it is there. */
+    /** Creates a consumer group with default settings unless it exists. */
     void ensureGroup(String name, Completion completion) {
-        ConsumerGroupSettings known = overlay.group(name);
-        Refusal refusal = known == null ? rules.refusalOfUnknown(name) : null;
+        ConsumerGroupSettings existing = overlay.group(name);
+        Refusal refusal = existing == null ? rules.refusalOfUnknown(name) : null;
         if (refusal != null) {
             completion.refused(refusal);
             return;
         }
-        put(known == null ? ConsumerGroupSettings.defaults(name) : known, completion);
+        put(existing == null ? ConsumerGroupSettings.defaults(name) : existing, completion);
     }
 
     /**
-     * @param forgetsOffsets whether its offsets go too
+     * Deletes a consumer group if it exists.
+     *
+     * @param deletesOffsets whether to delete its offsets too
      */
-    void deleteGroup(String name, boolean forgetsOffsets, Completion completion) {
+    void deleteGroup(String name, boolean deletesOffsets, Completion completion) {
         ConsumerGroupSettings group = overlay.group(name);
         if (group != null) {
             write(pipeline.open(length(name)), group, true);
         }
-        if (forgetsOffsets) {
-            offsets.forget(name);
+        if (deletesOffsets) {
+            offsets.deleteAll(name);
         }
-        pipeline.completeLater(completion);
+        pipeline.completeAfterCommit(completion);
     }
 
-    private void write(BatchBuilder batch, ConsumerGroupSettings group, boolean isGone) {
+    private void write(BatchBuilder batch, ConsumerGroupSettings group, boolean isDeleted) {
         long position = batch.nextPosition();
         ByteBuffer out =
                 batch.beginEntry(
                         EntryKind.CONSUMER_GROUP, EntryCodec.VERSION, length(group.name()));
-        EntryCodec.putGroup(out, group, isGone);
+        EntryCodec.putGroup(out, group, isDeleted);
         batch.endEntry();
-        overlay.putGroup(group.name(), isGone ? null : group, position);
+        overlay.putGroup(group.name(), isDeleted ? null : group, position);
     }
 
-    private @Nullable Refusal problemOf(TopicSettings topic) {
+    private @Nullable Refusal validate(TopicSettings topic) {
         if (!Names.isLegalTopic(topic.name())) {
             return new Refusal(
                     Reason.TOPIC_ILLEGAL,
@@ -204,7 +213,7 @@ final class TopicWriter {
         return overlay.topic(topic.name()) == null ? checkNewTopic(topic.name()) : null;
     }
 
-    private @Nullable Refusal problemOf(ConsumerGroupSettings group) {
+    private @Nullable Refusal validate(ConsumerGroupSettings group) {
         if (!Names.isLegalGroup(group.name())) {
             return new Refusal(Reason.INVALID, Names.illegalGroup(group.name()));
         }

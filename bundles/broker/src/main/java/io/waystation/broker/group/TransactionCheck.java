@@ -3,9 +3,9 @@ package io.waystation.broker.group;
 import java.nio.ByteBuffer;
 
 /**
- * A producer group is to be asked how a transaction ended.
+ * A request to a producer group for the outcome of a transaction.
  *
- * @param position of the half message, which the answer has to name
- * @param message in the protocol's stored layout, for its own topic and queue
+ * @param position the log position of the half message, which the response must contain
+ * @param message the half message in its stored format, with its destination topic and queue
  */
 public record TransactionCheck(String producerGroup, long position, ByteBuffer message) {}

@@ -4,24 +4,27 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
 /**
- * How a transaction ended.
+ * A producer's request to commit or roll back a transaction.
  *
- * @param position of the half message
- * @param producerGroup that says so: the half message has to be of the same
- * @param isCommit its message is for all to see; else it goes
- * @param isAnswer it was asked for
- * @param matches whether a stored message is the one that the producer means. The position is not
- *     enough: it can be reused after a restore, or after the failure of an {@code async} master of
- *     an earlier release
+ * @param position the log position of the half message
+ * @param producerGroup the requesting producer group, which must own the half message
+ * @param isCommit true to commit the message, false to roll it back
+ * @param isCheckResponse whether this is the response to a transaction check
+ * @param matches tests whether a stored message is the one that the producer means. The position is
+ *     not enough: it can be reused after a restore, or after the failure of an {@code async} master
+ *     of an earlier release
  */
 public record TransactionEnd(
         long position,
         String producerGroup,
         boolean isCommit,
-        boolean isAnswer,
+        boolean isCheckResponse,
         Predicate<ByteBuffer> matches) {
-    /** Ends whichever half message of the producer group is at the position. */
-    public TransactionEnd(long position, String producerGroup, boolean isCommit, boolean isAnswer) {
-        this(position, producerGroup, isCommit, isAnswer, message -> true);
+    /**
+     * Creates a request that identifies the half message by its position and producer group only.
+     */
+    public TransactionEnd(
+            long position, String producerGroup, boolean isCommit, boolean isCheckResponse) {
+        this(position, producerGroup, isCommit, isCheckResponse, message -> true);
     }
 }

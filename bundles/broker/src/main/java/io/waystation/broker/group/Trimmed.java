@@ -5,16 +5,16 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What the rules of retention have let go.
+ * A summary of what retention has deleted.
  *
- * @param bytes of the log
- * @param keptFromMs store time of the oldest message that is left, in ms since 1970; -1 when there
- *     is none
- * @param causes not empty
+ * @param bytes the number of log bytes deleted
+ * @param keptFromMs the store time of the oldest remaining message in milliseconds since 1970, or
+ *     -1 if none remains
+ * @param causes the rules that caused the deletion; not empty
  */
 public record Trimmed(long bytes, long keptFromMs, Set<Cause> causes) {
 
-    /** Which rule it was; as text the setting that makes it. */
+    /** The cause of a trim. Its string form names the responsible setting, or the operator. */
     public enum Cause {
         AGE("broker.retention.hours"),
         SIZE("broker.retention.bytes"),

@@ -25,7 +25,9 @@ import java.util.function.Predicate;
 final class UnreadScanner {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadScanner.class);
 
-    /** Stands in for the reader of a topic that has none; no consumer group has this name. */
+    /**
+     * Placeholder for the consumer group of a topic that has none. No real group has an empty name.
+     */
     private static final String NO_GROUP = "";
 
     private final GroupState state;
@@ -109,7 +111,10 @@ final class UnreadScanner {
         }
     }
 
-    /** A damaged index must not keep the age and size limits from deleting its segment. */
+    /**
+     * Logs a damaged index and continues, because the damage must not prevent the age and size
+     * limits from deleting its segment.
+     */
     private static void reportDamage(LaggingQueue queue, WaystationException e) {
         if (e.category() != WaystationException.Category.ERROR) {
             throw e;

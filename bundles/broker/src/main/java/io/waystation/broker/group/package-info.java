@@ -1,15 +1,16 @@
 /**
- * The deterministic heart of the broker: one {@link io.waystation.broker.group.GroupEngine} for
- * each group of a node, which decides commands, writes their effects into the group's log through a
- * replication strategy, and applies what is committed. No thread, clock, chance, socket or file but
- * through {@link io.waystation.spi.env.NodeEnvironment} and {@link
- * io.waystation.spi.store.GroupStore}, so that a whole group runs in one thread under a simulator:
+ * The deterministic core of the broker. A node runs one {@link
+ * io.waystation.broker.group.GroupEngine} per broker group. The engine validates commands, writes
+ * their effects to the group's log through a replication strategy, and applies committed records.
+ * It reaches threads, clocks, randomness and storage only through {@link
+ * io.waystation.spi.env.NodeEnvironment} and {@link io.waystation.spi.store.GroupStore}, and opens
+ * no sockets, so a simulator can run a whole group in one thread.
  *
  * <pre>{@code
  * SerialExecutor executor = environment.executor("group-a", 65536);
- * GroupStore store = provider.open(name, folder);
+ * GroupStore store = provider.open(name, directory);
  * GroupEngine engine = new GroupEngine(setup, store, environment, executor, events);
- * engine.attach(strategy, transport);           // then: events.onMaster
+ * engine.attach(strategy, ports);               // events.onMaster follows
  *
  * engine.send(new SendCommand("T", 0, 4, List.of(new MessageDraft(body, properties))) {
  *     public void committed() { ... messages().get(0).queueOffset() ... }
@@ -18,16 +19,16 @@
  * engine.updateOffsets(group, new long[] {topic.queue(0)}, new long[] {5}, completion);
  * engine.view().queue(engine.view().topic("T"), 0).read(...);   // committed messages only
  *
- * engine.stop(() -> ...);                       // then close executor and store
+ * engine.stop(() -> ...);                       // then close the executor and the store
  * }</pre>
  *
- * <p>Callbacks (completions, replies, events) come on the group's executor, except when a command
- * is refused at once: then on the caller's thread. They must not block.
+ * <p>Completions, replies and events are called on the group's executor, except that an immediate
+ * refusal is reported on the caller's thread. They must not block.
  *
- * <p>Everything that is decided is an entry of a batch record: {@link
- * io.waystation.broker.group.EntryCodec} and {@link io.waystation.spi.log.MessageEntry} have the
- * layouts. State is a function of the committed records alone, kept in the store's state table
- * under the keys of {@link io.waystation.broker.group.StateKeys}.
+ * <p>Every state change is an entry in a batch record; {@link
+ * io.waystation.broker.group.EntryCodec} and {@link io.waystation.spi.log.MessageEntry} describe
+ * the layouts. The state is a function of the committed records only, and is kept in the store's
+ * state table under the keys in {@link io.waystation.broker.group.StateKeys}.
  */
 @NullMarked
 package io.waystation.broker.group;

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** What a group deletes, refuses and reports as its disk fills up. */
+/** Tests what a group deletes, refuses and reports as its disk fills up. */
 final class DiskPressureTest extends PopFixture {
     private static final int DEFAULT = GroupSetup.Retention.CONSUMED_ONLY;
     private static final long DISK_BYTES = 10_000_000;
@@ -27,14 +27,14 @@ final class DiskPressureTest extends PopFixture {
         consume("fast", "T", 620);
         consume("slow", "T", 20);
         fillTo(81);
-        assertEquals(620, left("T"));
+        assertEquals(620, remaining("T"));
         assertEquals(List.of("slow"), subjects("DISK_PRESSURE"), "before anything is deleted");
 
         fillTo(86);
-        assertEquals(600, left("T"));
+        assertEquals(600, remaining("T"));
         consume("slow", "T", 620);
         fillTo(86);
-        assertTrue(left("T") < 600 && left("T") > 300, "only what the disk needs");
+        assertTrue(remaining("T") < 600 && remaining("T") > 300, "only what the disk needs");
         assertEquals(List.of(), group.engine.alarms().list());
     }
 
@@ -46,21 +46,21 @@ final class DiskPressureTest extends PopFixture {
         send("T", 200);
         consume("g", "T", 200);
         fillTo(86);
-        assertEquals(1, left(topic));
+        assertEquals(1, remaining(topic));
         assertTrue(group.engine.alarms().list().getFirst().message().contains(topic));
 
         group.engine.deleteTopic(topic, group.completion(""));
         fillTo(86);
-        assertTrue(left("T") < 200);
+        assertTrue(remaining("T") < 200);
     }
 
     @Test
     void keepsMessagesThatArePoppedButNotAcknowledged() {
         start(0, DEFAULT);
         send("T", 200);
-        acknowledge(pop(PopProbe.wanted(32, 3_600_000, 0)).receipts().subList(0, 5));
+        acknowledge(pop(PopProbe.unordered(32, 3_600_000, 0)).receipts().subList(0, 5));
         fillTo(86);
-        assertEquals(195, left("T"));
+        assertEquals(195, remaining("T"));
     }
 
     @Test
@@ -68,26 +68,26 @@ final class DiskPressureTest extends PopFixture {
         start(0, DEFAULT);
         send("T", 3);
         fillTo(96);
-        group.takeTold();
+        group.drainEvents();
         send("T", 1);
-        assertEquals(List.of("refused DISK_FULL"), group.takeTold());
+        assertEquals(List.of("refused DISK_FULL"), group.drainEvents());
 
         acknowledge(pop(2).receipts().subList(0, 1));
         long dueMs = group.environment.wallMs() + 5_000;
         group.send("%RETRY%push", 0, List.of(GroupFixture.draft("again", "").deliverAt(dueMs)));
         send("%DLQ%push", 1);
         consume("push", "T", 2);
-        group.pass(INVISIBLE_MS + 1_000);
+        group.advanceMs(INVISIBLE_MS + 1_000);
         assertEquals(
                 List.of(1, 1, 1),
-                List.of(left("%RETRY%push"), left("%DLQ%push"), left("%RETRY%g_T")));
+                List.of(remaining("%RETRY%push"), remaining("%DLQ%push"), remaining("%RETRY%g_T")));
         assertEquals(2, offset());
         assertEquals(2, group.engine.view().offset("push", queue()));
         assertEquals(List.of(""), subjects("DISK_FULL"));
 
         fillTo(99);
         send("%DLQ%push", 1);
-        assertEquals(1, left("%DLQ%push"), "the last of the reserve is for offsets and trims");
+        assertEquals(1, remaining("%DLQ%push"), "the rest of the reserve is for offsets and trims");
         fillTo(50);
         assertEquals(List.of(), subjects("DISK_FULL"));
     }
@@ -100,7 +100,7 @@ final class DiskPressureTest extends PopFixture {
         fillTo(81);
         assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
         fillTo(86);
-        assertTrue(left("T") < 590);
+        assertTrue(remaining("T") < 590);
         assertEquals(List.of("slow"), subjects("UNREAD_DELETED"));
     }
 
@@ -111,12 +111,12 @@ final class DiskPressureTest extends PopFixture {
         consume("a", "T", 4);
         consume("b", "T", 7);
         consume("c", "T", 10);
-        group.pass(3_400_000);
-        assertEquals(10, left("T"));
+        group.advanceMs(3_400_000);
+        assertEquals(10, remaining("T"));
         assertEquals(List.of("a", "b"), subjects("UNREAD_EXPIRING"));
 
-        group.pass(400_000);
-        assertEquals(0, left("T"));
+        group.advanceMs(400_000);
+        assertEquals(0, remaining("T"));
         assertEquals(
                 List.of("UNREAD_DELETED a 6", "UNREAD_DELETED b 3"),
                 group.engine.alarms().list().stream()
@@ -137,12 +137,12 @@ final class DiskPressureTest extends PopFixture {
         fillTo(90);
         release(preview.releasePosition());
         release(preview.releasePosition());
-        assertEquals(590 - preview.onRelease().messages(), left("T"));
+        assertEquals(590 - preview.onRelease().messages(), remaining("T"));
         restart(group.store.withLogOnly());
         assertEquals(preview.onRelease().messages(), status().unreadDeleted());
 
         release(Long.MAX_VALUE);
-        assertEquals(590 - preview.onRelease().messages(), left("T"), "the disk has room");
+        assertEquals(590 - preview.onRelease().messages(), remaining("T"), "the disk has room");
     }
 
     @Test
@@ -153,10 +153,10 @@ final class DiskPressureTest extends PopFixture {
         consume("g", "T", 10);
         fillTo(86);
         assertEquals(List.of("a mirror"), subjects("DISK_PRESSURE"));
-        group.takeTold();
+        group.drainEvents();
         release(Long.MAX_VALUE);
-        assertEquals(List.of("release refused INVALID"), group.takeTold());
-        assertEquals(10, left("T"));
+        assertEquals(List.of("release refused INVALID"), group.drainEvents());
+        assertEquals(10, remaining("T"));
 
         group.engine.trimHolds().remove("a mirror");
         fillTo(82);
@@ -170,7 +170,7 @@ final class DiskPressureTest extends PopFixture {
         send("linked", 10);
         send("T", 10);
         fillTo(86);
-        assertEquals(List.of(0, 10), List.of(left("linked"), left("T")));
+        assertEquals(List.of(0, 10), List.of(remaining("linked"), remaining("T")));
     }
 
     @Test
@@ -180,7 +180,7 @@ final class DiskPressureTest extends PopFixture {
         group.store.damage(queue());
         fillTo(86);
         assertEquals(0, group.store.queue(queue()).minOffset());
-        group.pass(700_000);
+        group.advanceMs(700_000);
         assertEquals(10, group.store.queue(queue()).minOffset());
     }
 
@@ -191,7 +191,7 @@ final class DiskPressureTest extends PopFixture {
         consume("slow", "T", 20);
         group.engine.retentionControl().reportSlaveDisk(new DiskUsage(DISK_BYTES, 0));
         fillTo(10);
-        assertEquals(600, left("T"));
+        assertEquals(600, remaining("T"));
         assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
     }
 
@@ -203,7 +203,7 @@ final class DiskPressureTest extends PopFixture {
                 .retentionControl()
                 .reportSlaveDisk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * 14));
         fillTo(10);
-        assertEquals(600, left("T"));
+        assertEquals(600, remaining("T"));
     }
 
     @Test
@@ -261,10 +261,10 @@ final class DiskPressureTest extends PopFixture {
 
     private void fillTo(int percent) {
         group.disk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * (100 - percent)));
-        group.pass(60_000);
+        group.advanceMs(60_000);
     }
 
-    private int left(String topic) {
+    private int remaining(String topic) {
         return group.bodies(topic, 0).size();
     }
 

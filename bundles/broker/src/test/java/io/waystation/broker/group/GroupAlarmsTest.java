@@ -30,7 +30,7 @@ final class GroupAlarmsTest {
         group.listener().alarms().raise(alarm("STRATEGY"));
         assertEquals(List.of("EVENT", "STATE", "MASTER", "STRATEGY"), kinds());
 
-        group.pass(2_000);
+        group.advanceMs(2_000);
         assertEquals(List.of("STATE", "MASTER", "STRATEGY"), kinds());
         group.listener().onSlave(Term.NONE, null);
         group.executor.run();

@@ -48,11 +48,11 @@ final class GroupEngineTest {
                 assertEquals(queue, messages.get(i).queueId());
             }
         }
-        assertEquals(100, group.told.stream().filter(t -> t.startsWith("stored")).count());
+        assertEquals(100, group.events.stream().filter(t -> t.startsWith("stored")).count());
     }
 
     @Test
-    void putsWhatWasQueuedMeanwhileIntoOneBatch() {
+    void combinesQueuedSendsIntoOneBatch() {
         group.started();
         long before = group.store.log().bounds().lastIndex();
         for (int i = 0; i < 50; i++) {
@@ -63,7 +63,7 @@ final class GroupEngineTest {
     }
 
     @Test
-    void fillsTheStoredLayout() {
+    void encodesAllFieldsOfStoredMessage() {
         group.started();
         ByteBuffer host = ByteBuffer.allocate(8).put(new byte[] {10, 0, 0, 9}).putInt(99).flip();
         MessageDraft draft =
@@ -106,17 +106,17 @@ final class GroupEngineTest {
     }
 
     @Test
-    void readersSeeNothingBeforeItIsCommitted() {
+    void hidesUncommittedWritesFromReaders() {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         group.send("T", 0, "b");
         group.send("U", 0, "c");
         group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
-        assertEquals(List.of(), group.takeTold());
+        assertEquals(List.of(), group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 0));
         assertNull(group.engine.view().topic("U"));
         assertEquals(-1, group.engine.view().offset("g", 5));
@@ -125,18 +125,19 @@ final class GroupEngineTest {
         group.executor.run();
         assertEquals(List.of("a", "b"), group.bodies("T", 0));
         assertEquals(7, group.engine.view().offset("g", 5));
-        assertEquals(List.of("made U", "stored T/0@1", "stored U/0@0", "o done"), group.takeTold());
+        assertEquals(
+                List.of("made U", "stored T/0@1", "stored U/0@0", "o done"), group.drainEvents());
     }
 
     @Test
-    void losesNothingOfTheOverlayWhileBatchesOverlap() {
+    void keepsOverlayAcrossOverlappingBatches() {
         group.started();
         group.store.log().hold(true);
         for (int i = 0; i < 10; i++) {
             group.send("T", 0, "m" + i);
             group.executor.run();
         }
-        // Small batches gather behind the first two.
+        // While two batches are in flight, later small sends accumulate in the open batch.
         assertEquals(2, group.engine.status().uncommittedBatches());
         group.store.log().hold(false);
         group.store.log().flush();
@@ -146,23 +147,23 @@ final class GroupEngineTest {
     }
 
     @Test
-    void answersSendersBeforeTheCommitWhenTheStrategySaysSo() {
-        group.holdWhatIsProposed();
+    void completesSendsOnEarlyAcknowledgement() {
+        group.startWithUncommittedWrites();
         group.listener().onAcknowledged(group.store.log().bounds().endPosition() - 1);
         group.executor.run();
-        assertEquals(List.of(), group.takeTold());
+        assertEquals(List.of(), group.drainEvents());
         group.listener().onAcknowledged(group.store.log().bounds().endPosition());
         group.executor.run();
-        assertEquals(List.of("stored T/0@1"), group.takeTold());
+        assertEquals(List.of("stored T/0@1"), group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 0));
         group.listener().onCommitted(group.store.log().bounds().lastIndex());
         group.executor.run();
-        assertTrue(group.takeTold().contains("group done"));
+        assertTrue(group.drainEvents().contains("group done"));
         assertEquals(List.of("a", "b"), group.bodies("T", 0));
     }
 
     @Test
-    void mastershipIsKnownWhenAllThatWasToldOfItHasTakenEffect() {
+    void mastershipIsKnownOnceAllRoleChangesAreApplied() {
         group.started();
         assertTrue(group.listener().isMastershipKnown());
         Term term = Term.NONE.next();
@@ -174,11 +175,11 @@ final class GroupEngineTest {
     }
 
     @Test
-    void answersAndForgetsWhatIsUncommittedWhenMastershipEnds() {
+    void failsAndDiscardsUncommittedWritesWhenMastershipEnds() {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         group.send("T", 0, "lost");
         group.send("NEW", 0, "lost");
@@ -187,12 +188,13 @@ final class GroupEngineTest {
         group.listener().onSlave(Term.NONE.next(), null);
         group.executor.run();
         assertEquals(
-                List.of("refused IN_DOUBT", "refused IN_DOUBT", "not master"), group.takeTold());
+                List.of("refused IN_DOUBT", "refused IN_DOUBT", "not master"), group.drainEvents());
         group.send("T", 0, "refused");
         group.executor.run();
-        assertEquals(List.of("refused NOT_MASTER"), group.takeTold());
+        assertEquals(List.of("refused NOT_MASTER"), group.drainEvents());
 
-        // The tail is cut off, and mastership comes back: offsets and topics start where they were.
+        // After the tail is truncated and mastership returns, offsets and topics continue from the
+        // committed state.
         group.store.log().truncateSuffix(committed);
         group.store.log().hold(false);
         group.started();
@@ -204,17 +206,18 @@ final class GroupEngineTest {
     }
 
     @Test
-    void takesBackTheWholeBatchThatTheLogRefuses() {
+    void rollsBackEntireBatchRejectedByLog() {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().failNext(Category.RETRY, "too far behind");
         group.send("T", 0, "b", "c");
         group.send("NEW", 0, "d");
         group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
-        assertEquals(List.of("refused BUSY", "refused BUSY", "o refused BUSY"), group.takeTold());
+        assertEquals(
+                List.of("refused BUSY", "refused BUSY", "o refused BUSY"), group.drainEvents());
 
         group.send("T", 0, "e");
         group.send("NEW", 0, "f");
@@ -228,20 +231,20 @@ final class GroupEngineTest {
     @Test
     void stopsWhenTheLogFails() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().failNext(Category.FATAL, "device is gone");
         group.send("T", 0, "a");
         group.executor.run();
         assertEquals(
                 List.of("refused IN_DOUBT", "not master", "failed: device is gone"),
-                sorted(group.takeTold()));
+                sorted(group.drainEvents()));
         group.send("T", 0, "b");
         group.executor.run();
-        assertEquals(List.of("refused STOPPED"), group.takeTold());
+        assertEquals(List.of("refused STOPPED"), group.drainEvents());
     }
 
     @Test
-    void stopsAtAnEntryKindThatItDoesNotKnow() {
+    void failsOnUnknownEntryKind() {
         BatchBuilder builder = new BatchBuilder(1024);
         builder.begin(0, 1);
         builder.beginEntry(60, 1, 8).putLong(1);
@@ -257,8 +260,8 @@ final class GroupEngineTest {
                                         builder.finish().bytes())),
                         () -> {});
         group.started();
-        assertEquals(1, group.told.size());
-        assertTrue(group.told.getFirst().contains("kind 60"), group.told.getFirst());
+        assertEquals(1, group.events.size());
+        assertTrue(group.events.getFirst().contains("kind 60"), group.events.getFirst());
         assertEquals(0, group.store.appliedIndex());
     }
 
@@ -295,30 +298,31 @@ final class GroupEngineTest {
         group.executor.run();
 
         MemoryGroupStore replayed = group.store.withLogOnly();
-        GroupFixture again =
+        GroupFixture restarted =
                 new GroupFixture(replayed, true, GroupSetup.Retention.FOREVER).started();
         assertEquals(group.store.stateAsText(), replayed.stateAsText());
-        assertEquals(List.of("a", "b"), again.bodies("T", 0));
-        assertEquals("c1", again.engine.view().lockOwner("g", 1));
-        assertNull(again.engine.view().lockOwner("g", 2));
-        assertNull(again.engine.view().topic("%RETRY%g"));
+        assertEquals(List.of("a", "b"), restarted.bodies("T", 0));
+        assertEquals("c1", restarted.engine.view().lockOwner("g", 1));
+        assertNull(restarted.engine.view().lockOwner("g", 2));
+        assertNull(restarted.engine.view().topic("%RETRY%g"));
     }
 
     @Test
-    void goesOnWhereItWasAfterARestart() {
+    void resumesFromStoredStateAfterRestart() {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
         Term first = group.engine.status().term();
-        GroupFixture again =
+        GroupFixture restarted =
                 new GroupFixture(group.store, true, GroupSetup.Retention.FOREVER).started();
-        assertTrue(again.engine.status().term().compareTo(first) > 0, "every start is a new term");
-        again.send("T", 0, "b");
-        again.send("U", 0, "c");
-        again.executor.run();
-        assertEquals(List.of("a", "b"), again.bodies("T", 0));
-        int t = Objects.requireNonNull(again.engine.view().topic("T")).number();
-        int u = Objects.requireNonNull(again.engine.view().topic("U")).number();
+        assertTrue(
+                restarted.engine.status().term().compareTo(first) > 0, "every start is a new term");
+        restarted.send("T", 0, "b");
+        restarted.send("U", 0, "c");
+        restarted.executor.run();
+        assertEquals(List.of("a", "b"), restarted.bodies("T", 0));
+        int t = Objects.requireNonNull(restarted.engine.view().topic("T")).number();
+        int u = Objects.requireNonNull(restarted.engine.view().topic("U")).number();
         assertEquals(t + 1, u);
     }
 
@@ -332,38 +336,39 @@ final class GroupEngineTest {
         group.send("T", 0, "b");
         group.executor.run();
         assertEquals(first, group.messages("T", 0).getLast().storeTimestamp());
-        GroupFixture again =
+        GroupFixture restarted =
                 new GroupFixture(group.store, true, GroupSetup.Retention.FOREVER).started();
-        again.environment.setWallMs(first - 60_000);
-        again.send("T", 0, "c");
-        again.executor.run();
-        assertEquals(first, again.messages("T", 0).getLast().storeTimestamp());
+        restarted.environment.setWallMs(first - 60_000);
+        restarted.send("T", 0, "c");
+        restarted.executor.run();
+        assertEquals(first, restarted.messages("T", 0).getLast().storeTimestamp());
     }
 
     @Test
-    void answersWhatIsUnderWayBeforeItStops() {
+    void completesInFlightCommandsBeforeStopping() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         group.send("T", 0, "a");
-        group.engine.stop(() -> group.told.add("stopped"));
+        group.engine.stop(() -> group.events.add("stopped"));
         group.send("T", 0, "b");
         group.executor.run();
-        assertEquals(List.of("refused STOPPED"), group.takeTold());
+        assertEquals(List.of("refused STOPPED"), group.drainEvents());
         group.store.log().flush();
         group.executor.run();
-        assertEquals(List.of("made T", "stored T/0@0", "not master", "stopped"), group.takeTold());
+        assertEquals(
+                List.of("made T", "stored T/0@0", "not master", "stopped"), group.drainEvents());
     }
 
     @Test
-    void stopsInBoundedTimeWhenNothingIsCommittedAnyMore() {
+    void stopsAfterTimeoutWhenCommitsStall() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         group.send("T", 0, "a");
-        group.engine.stop(() -> group.told.add("stopped"));
-        group.pass(6_000);
-        assertEquals(List.of("refused IN_DOUBT", "not master", "stopped"), group.takeTold());
+        group.engine.stop(() -> group.events.add("stopped"));
+        group.advanceMs(6_000);
+        assertEquals(List.of("refused IN_DOUBT", "not master", "stopped"), group.drainEvents());
     }
 
     @Test
@@ -373,10 +378,10 @@ final class GroupEngineTest {
         group.executor.run();
         group.engine.detach();
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.send("T", 0, "b");
         group.executor.run();
-        assertEquals(List.of("refused NOT_MASTER"), group.takeTold());
+        assertEquals(List.of("refused NOT_MASTER"), group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 0));
         group.started();
         group.send("T", 0, "c");
@@ -387,22 +392,22 @@ final class GroupEngineTest {
     @Test
     void grantsALockToOneClientUntilItExpires() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         long[] queues = {1, 2};
         group.engine.lock("g", "c1", queues, group.lockReply("c1"));
         group.engine.lock("g", "c2", queues, group.lockReply("c2"));
         group.executor.run();
-        assertEquals(List.of("c1 holds 2", "c2 holds 0"), group.takeTold());
+        assertEquals(List.of("c1 holds 2", "c2 holds 0"), group.drainEvents());
 
         long index = group.store.log().bounds().lastIndex();
-        group.pass(40_000);
+        group.advanceMs(40_000);
         group.engine.lock("g", "c1", new long[] {1}, group.lockReply("c1"));
         group.executor.run();
         assertEquals(index, group.store.log().bounds().lastIndex(), "a renewal is not logged");
-        group.pass(40_000);
+        group.advanceMs(40_000);
         group.engine.lock("g", "c2", queues, group.lockReply("c2"));
         group.executor.run();
-        assertEquals(List.of("c1 holds 1", "c2 holds 1"), group.takeTold());
+        assertEquals(List.of("c1 holds 1", "c2 holds 1"), group.drainEvents());
         assertEquals("c1", group.engine.view().lockOwner("g", 1));
         assertEquals("c2", group.engine.view().lockOwner("g", 2));
     }
@@ -412,20 +417,20 @@ final class GroupEngineTest {
         group.started();
         group.engine.lock("g", "c1", new long[] {1}, group.lockReply("c1"));
         group.executor.run();
-        GroupFixture again =
+        GroupFixture restarted =
                 new GroupFixture(group.store, true, GroupSetup.Retention.FOREVER).started();
-        again.takeTold();
-        again.engine.lock("g", "c2", new long[] {1}, again.lockReply("c2"));
-        again.executor.run();
-        assertEquals(List.of("c2 holds 0"), again.takeTold());
-        again.pass(61_000);
-        again.engine.lock("g", "c2", new long[] {1}, again.lockReply("c2"));
-        again.executor.run();
-        assertEquals(List.of("c2 holds 1"), again.takeTold());
+        restarted.drainEvents();
+        restarted.engine.lock("g", "c2", new long[] {1}, restarted.lockReply("c2"));
+        restarted.executor.run();
+        assertEquals(List.of("c2 holds 0"), restarted.drainEvents());
+        restarted.advanceMs(61_000);
+        restarted.engine.lock("g", "c2", new long[] {1}, restarted.lockReply("c2"));
+        restarted.executor.run();
+        assertEquals(List.of("c2 holds 1"), restarted.drainEvents());
     }
 
     @Test
-    void makesTheRetryTopicWithTheGroup() {
+    void createsRetryTopicWithConsumerGroup() {
         group.started();
         group.engine.ensureGroup("g", group.completion("g"));
         group.executor.run();
@@ -439,7 +444,7 @@ final class GroupEngineTest {
     }
 
     @Test
-    void keepsATopicsNumberWhenItChangesAndGivesItToNoOther() {
+    void keepsTopicNumberOnUpdateAndNeverReusesIt() {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
@@ -473,16 +478,16 @@ final class GroupEngineTest {
                 },
                 ReplicaPorts.ALONE);
         group.executor.run();
-        assertEquals(1, group.told.size());
-        assertTrue(group.told.getFirst().contains("broken"));
+        assertEquals(1, group.events.size());
+        assertTrue(group.events.getFirst().contains("broken"));
         assertFalse(group.engine.isMaster());
     }
 
-    private static List<String> sorted(List<String> told) {
-        return told.stream().sorted((a, b) -> Integer.compare(rank(a), rank(b))).toList();
+    private static List<String> sorted(List<String> events) {
+        return events.stream().sorted((a, b) -> Integer.compare(rank(a), rank(b))).toList();
     }
 
-    private static int rank(String told) {
-        return told.startsWith("refused") ? 0 : told.startsWith("not") ? 1 : 2;
+    private static int rank(String events) {
+        return events.startsWith("refused") ? 0 : events.startsWith("not") ? 1 : 2;
     }
 }

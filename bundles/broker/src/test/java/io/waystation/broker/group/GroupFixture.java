@@ -29,9 +29,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** A group engine over a store in memory, driven step by step. */
+/**
+ * A group engine on an in-memory store, with an executor and a clock that the test advances
+ * manually.
+ */
 final class GroupFixture implements GroupEvents {
-    /** The levels are 1 s, 5 s, 10 s; a day is the most; 4 KiB are kept; two checks. */
+    /**
+     * Delay levels of 1, 5 and 10 s, a maximum delay of one day, a copy quota of 4 KiB and at most
+     * two transaction checks.
+     */
     static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(
                     List.of(1_000L, 5_000L, 10_000L),
@@ -44,13 +50,13 @@ final class GroupFixture implements GroupEvents {
     final StepExecutor executor;
     final GroupEngine engine;
 
-    /** What the engine told, and what became of commands, in order. */
-    final List<String> told = new ArrayList<>();
+    /** The engine's events and the outcomes of commands, in order. */
+    final List<String> events = new ArrayList<>();
 
-    /** Whether messages that were popped in vain come again at once. */
+    /** If true, expired POP deliveries are moved to the retry or dead-letter topic immediately. */
     boolean redelivers = true;
 
-    /** Producer groups that can be asked about their transactions. */
+    /** The producer groups that count as connected for transaction checks. */
     final Set<String> producers = new HashSet<>();
 
     final List<TransactionCheck> checks = new ArrayList<>();
@@ -63,8 +69,7 @@ final class GroupFixture implements GroupEvents {
         this(new MemoryGroupStore(), true, GroupSetup.Retention.FOREVER);
     }
 
-    GroupFixture(
-            MemoryGroupStore store, boolean isMadeOnFirstSend, GroupSetup.Retention retention) {
+    GroupFixture(MemoryGroupStore store, boolean createsTopics, GroupSetup.Retention retention) {
         this.store = store;
         this.executor = environment.executor("group", 10_000);
         GroupSetup setup =
@@ -75,14 +80,17 @@ final class GroupFixture implements GroupEvents {
                         true,
                         "DefaultCluster",
                         ByteBuffer.allocate(8).put(new byte[] {10, 0, 0, 1}).putInt(10911).flip(),
-                        new GroupSetup.Topics(isMadeOnFirstSend, 4),
+                        new GroupSetup.Topics(createsTopics, 4),
                         retention,
                         PENDING,
                         () -> disk);
         this.engine = new GroupEngine(setup, store, environment, executor, this);
     }
 
-    /** Attaches the strategy {@code single}; its listener can be spoken to by the test too. */
+    /**
+     * Attaches the {@code single} strategy, and captures its listener so that tests can inject
+     * events.
+     */
     GroupFixture started() {
         ReplicationStrategy single = new SingleReplicationStrategy();
         engine.attach(
@@ -111,8 +119,8 @@ final class GroupFixture implements GroupEvents {
         disk = usage;
     }
 
-    /** Time passes, and what is due happens. */
-    void pass(long ms) {
+    /** Advances the clock in steps of at most one second, and runs the tasks that become due. */
+    void advanceMs(long ms) {
         for (long left = ms; left > 0; left -= 1_000) {
             environment.advanceMs(Math.min(left, 1_000));
             executor.run();
@@ -128,20 +136,20 @@ final class GroupFixture implements GroupEvents {
     }
 
     void send(String topic, int queueId, List<MessageDraft> drafts) {
-        engine.send(sending(topic, queueId, drafts));
+        engine.send(sendCommand(topic, queueId, drafts));
     }
 
-    private SendCommand sending(String topic, int queueId, List<MessageDraft> drafts) {
+    private SendCommand sendCommand(String topic, int queueId, List<MessageDraft> drafts) {
         return new SendCommand(topic, queueId, 8, drafts) {
             @Override
             public void committed() {
                 MessageDraft first = messages().getFirst();
-                told.add("stored " + topic + "/" + queueId() + "@" + first.queueOffset());
+                events.add("stored " + topic + "/" + queueId() + "@" + first.queueOffset());
             }
 
             @Override
             public void refused(Refusal refusal) {
-                told.add("refused " + refusal.reason());
+                events.add("refused " + refusal.reason());
             }
         };
     }
@@ -154,12 +162,12 @@ final class GroupFixture implements GroupEvents {
         return new Completion() {
             @Override
             public void committed() {
-                told.add(name + " done");
+                events.add(name + " done");
             }
 
             @Override
             public void refused(Refusal refusal) {
-                told.add(name + " refused " + refusal.reason());
+                events.add(name + " refused " + refusal.reason());
             }
         };
     }
@@ -168,12 +176,12 @@ final class GroupFixture implements GroupEvents {
         return new Reply<>() {
             @Override
             public void done(T result) {
-                told.add(name + " " + result);
+                events.add(name + " " + result);
             }
 
             @Override
             public void refused(Refusal refusal) {
-                told.add(name + " refused " + refusal.reason());
+                events.add(name + " refused " + refusal.reason());
             }
         };
     }
@@ -182,12 +190,12 @@ final class GroupFixture implements GroupEvents {
         return new Reply<>() {
             @Override
             public void done(TopicSettings result) {
-                told.add("topic " + result.name());
+                events.add("topic " + result.name());
             }
 
             @Override
             public void refused(Refusal refusal) {
-                told.add("topic refused " + refusal.reason());
+                events.add("topic refused " + refusal.reason());
             }
         };
     }
@@ -196,21 +204,21 @@ final class GroupFixture implements GroupEvents {
         return new Reply<>() {
             @Override
             public void done(long[] result) {
-                told.add(client + " holds " + result.length);
+                events.add(client + " holds " + result.length);
             }
 
             @Override
             public void refused(Refusal refusal) {
-                told.add(client + " refused " + refusal.reason());
+                events.add(client + " refused " + refusal.reason());
             }
         };
     }
 
-    /** Messages that were popped in vain come again in this way, as the broker would do it. */
+    /** Moves an expired delivery to the retry or dead-letter topic, as the broker does. */
     @Override
     public void onPopExpired(PopExpired expired) {
         PopReceipt receipt = expired.receipt();
-        told.add("expired @" + receipt.offset() + (expired.isDead() ? " dead" : ""));
+        events.add("expired @" + receipt.offset() + (expired.isDead() ? " dead" : ""));
         if (!redelivers) {
             return;
         }
@@ -227,7 +235,7 @@ final class GroupFixture implements GroupEvents {
                             engine.pops()
                                     .replace(
                                             receipt,
-                                            sending(
+                                            sendCommand(
                                                     expired.isDead() ? "%DLQ%g" : "%RETRY%g_T",
                                                     0,
                                                     List.of(
@@ -239,23 +247,23 @@ final class GroupFixture implements GroupEvents {
                         });
     }
 
-    /** A message and a consumer group are in the log, and not committed yet. */
-    void holdWhatIsProposed() {
+    /** Starts the group and leaves one message and one consumer group proposed but uncommitted. */
+    void startWithUncommittedWrites() {
         var unused = started();
         send("T", 0, "a");
         executor.run();
-        takeTold();
+        drainEvents();
         store.log().hold(true);
         send("T", 0, "b");
         engine.ensureGroup("g", completion("group"));
         executor.run();
-        assertEquals(List.of(), takeTold());
+        assertEquals(List.of(), drainEvents());
     }
 
-    /** What has been told since the last call. */
-    List<String> takeTold() {
-        List<String> taken = List.copyOf(told);
-        told.clear();
+    /** Returns and clears the events recorded since the last call. */
+    List<String> drainEvents() {
+        List<String> taken = List.copyOf(events);
+        events.clear();
         return taken;
     }
 
@@ -265,7 +273,7 @@ final class GroupFixture implements GroupEvents {
         return taken;
     }
 
-    /** The bodies that a reader sees in a queue. */
+    /** Returns the bodies of the readable messages in a queue. */
     List<String> bodies(String topic, int queueId) {
         return messages(topic, queueId).stream()
                 .map(m -> StandardCharsets.UTF_8.decode(m.body()).toString())
@@ -299,23 +307,23 @@ final class GroupFixture implements GroupEvents {
 
     @Override
     public void onMaster(Term term) {
-        told.add("master " + term);
+        events.add("master " + term);
     }
 
     @Override
     public void onNotMaster() {
-        told.add("not master");
+        events.add("not master");
     }
 
     @Override
     public void onArrival(long queue) {
-        // Asked for by its own test.
+        // Arrivals are not recorded by this fixture.
     }
 
     @Override
-    public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
-        changed.forEach(topic -> told.add("made " + topic.name()));
-        gone.forEach(topic -> told.add("gone " + topic.name()));
+    public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
+        changed.forEach(topic -> events.add("made " + topic.name()));
+        deleted.forEach(topic -> events.add("gone " + topic.name()));
     }
 
     @Override
@@ -326,17 +334,17 @@ final class GroupFixture implements GroupEvents {
     @Override
     public void onTransactionCheck(TransactionCheck check) {
         checks.add(check);
-        told.add("check " + check.producerGroup());
+        events.add("check " + check.producerGroup());
     }
 
     @Override
     public void onUnreadable(long position) {
-        told.add("unreadable");
+        events.add("unreadable");
     }
 
     @Override
     public void onTrimHeld(long keptBytes) {
-        told.add("trim held");
+        events.add("trim held");
     }
 
     @Override
@@ -346,6 +354,6 @@ final class GroupFixture implements GroupEvents {
 
     @Override
     public void onFailure(WaystationException cause) {
-        told.add("failed: " + cause.getMessage());
+        events.add("failed: " + cause.getMessage());
     }
 }

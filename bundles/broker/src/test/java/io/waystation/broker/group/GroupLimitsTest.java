@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a group refuses or holds back, and that it goes on by itself. */
+/** Tests when a group refuses or delays commands, and that it resumes automatically. */
 final class GroupLimitsTest {
     private final GroupFixture group = new GroupFixture();
 
     @Test
-    void smallBatchesDoNotGatherBehindAcknowledgedOnes() {
+    void acknowledgedBatchesDoNotDelaySmallBatches() {
         group.started();
         group.store.log().hold(true);
         for (int i = 0; i < 10; i++) {
@@ -26,11 +26,11 @@ final class GroupLimitsTest {
             group.executor.run();
         }
         assertEquals(10, group.engine.status().uncommittedBatches());
-        assertEquals("stored T/0@9", group.takeTold().getLast());
+        assertEquals("stored T/0@9", group.drainEvents().getLast());
     }
 
     @Test
-    void nobodyGathersBehindWhatIsInDoubt() {
+    void inDoubtBatchesDoNotDelaySmallBatches() {
         group.started();
         group.store.log().hold(true);
         for (int i = 0; i < 10; i++) {
@@ -47,19 +47,19 @@ final class GroupLimitsTest {
     }
 
     @Test
-    void refusesWhatIsInDoubtAndAppliesItWhenItCommits() {
-        group.holdWhatIsProposed();
+    void failsInDoubtCommandsButAppliesThemOnCommit() {
+        group.startWithUncommittedWrites();
         group.listener().onDoubt("too few");
         group.executor.run();
-        assertEquals(List.of("refused IN_DOUBT", "group refused IN_DOUBT"), group.takeTold());
+        assertEquals(List.of("refused IN_DOUBT", "group refused IN_DOUBT"), group.drainEvents());
         group.listener().onCommitted(group.store.log().bounds().lastIndex());
         group.executor.run();
         assertEquals(List.of("a", "b"), group.bodies("T", 0));
-        assertFalse(group.takeTold().contains("stored T/0@1"));
+        assertFalse(group.drainEvents().contains("stored T/0@1"));
     }
 
     @Test
-    void refusesSendsThatCannotBe() {
+    void refusesInvalidSends() {
         GroupFixture strict =
                 new GroupFixture(new MemoryGroupStore(), false, GroupSetup.Retention.FOREVER)
                         .started();
@@ -68,7 +68,7 @@ final class GroupLimitsTest {
                 strict.topicReply());
         strict.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), strict.topicReply());
         strict.executor.run();
-        strict.takeTold();
+        strict.drainEvents();
         strict.send("absent", 0, "a");
         strict.send("RO", 0, "a");
         strict.send("T", 2, "a");
@@ -80,37 +80,37 @@ final class GroupLimitsTest {
                         "refused NO_PERMISSION",
                         "refused QUEUE_OUT_OF_RANGE",
                         "refused TOO_LARGE"),
-                strict.takeTold());
+                strict.drainEvents());
     }
 
     @Test
-    void refusesAtOnceWhenTooMuchIsQueued() {
+    void refusesImmediatelyWhenTooManyTasksAreQueued() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.executor.tasksMax(2);
         group.send("T", 0, "a");
         group.send("T", 0, "b");
         group.send("T", 0, "c");
-        assertEquals(List.of("refused BUSY"), group.takeTold());
+        assertEquals(List.of("refused BUSY"), group.drainEvents());
         group.executor.run();
-        assertEquals(List.of("made T", "stored T/0@0", "stored T/0@1"), group.takeTold());
+        assertEquals(List.of("made T", "stored T/0@0", "stored T/0@1"), group.drainEvents());
     }
 
     @Test
-    void refusesAtOnceWhenTooManyBytesAreQueued() {
+    void refusesImmediatelyWhenTooManyBytesAreQueued() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         String large = "x".repeat(4 << 20);
         for (int i = 0; i < 17; i++) {
             group.send("T", 0, large);
         }
-        assertEquals(2, group.takeTold().size());
+        assertEquals(2, group.drainEvents().size());
     }
 
     @Test
     void holdsSendsBackWhileTooMuchIsUncommitted() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         String large = "x".repeat(4 << 20);
         for (int round = 0; round < 2; round++) {
@@ -124,65 +124,66 @@ final class GroupLimitsTest {
         group.executor.run();
         group.store.log().flush();
         group.executor.run();
-        assertEquals(24, group.takeTold().stream().filter(t -> t.startsWith("stored")).count());
+        assertEquals(24, group.drainEvents().stream().filter(t -> t.startsWith("stored")).count());
     }
 
     @Test
     void refusesSendsWhenTooManyBytesAreHeldBack() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         ByteBuffer body = ByteBuffer.allocate(4 << 20);
         for (int i = 0; i < 33; i++) {
             group.send("T", 0, List.of(new MessageDraft(body, ByteBuffer.allocate(0))));
             group.executor.run();
         }
-        assertEquals(List.of("refused BUSY"), group.takeTold());
+        assertEquals(List.of("refused BUSY"), group.drainEvents());
     }
 
     @Test
-    void hearsOfCommitsThoughTheQueueIsFull() {
+    void appliesCommitsDespiteFullExecutorQueue() {
         group.started();
         group.store.log().hold(true);
         group.send("T", 0, "a");
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.executor.tasksMax(0);
         group.store.log().flush();
         group.executor.run();
-        assertEquals(List.of(), group.takeTold());
-        group.pass(1_000);
-        assertEquals(List.of("made T", "stored T/0@0"), group.takeTold());
+        assertEquals(List.of(), group.drainEvents());
+        group.advanceMs(1_000);
+        assertEquals(List.of("made T", "stored T/0@0"), group.drainEvents());
     }
 
     @Test
-    void refusesWhileTheDiskIsAlmostFullAndGoesOnByItself() {
+    void refusesSendsWhileDiskIsFullAndResumesAutomatically() {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.disk(new DiskUsage(100_000, 4_000));
-        group.pass(1_000);
+        group.advanceMs(1_000);
         group.send("T", 0, "b");
         group.executor.run();
-        assertEquals(List.of("refused DISK_FULL"), group.takeTold());
+        assertEquals(List.of("refused DISK_FULL"), group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 0));
         group.disk(new DiskUsage(100_000, 50_000));
-        group.pass(1_000);
+        group.advanceMs(1_000);
         group.send("T", 0, "c");
         group.executor.run();
-        assertEquals(List.of("stored T/0@1"), group.takeTold());
+        assertEquals(List.of("stored T/0@1"), group.drainEvents());
     }
 
     @Test
     void refusesIllegalTopicsAndQueueCounts() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
         group.engine.putTopic(new TopicSettings("a b", 0, 1, 1, 6, 0, false), group.topicReply());
         group.engine.putTopic(
                 new TopicSettings("T", 0, 1, 1_000_000, 6, 0, false), group.topicReply());
         group.executor.run();
         assertEquals(
-                List.of("topic refused TOPIC_ILLEGAL", "topic refused INVALID"), group.takeTold());
+                List.of("topic refused TOPIC_ILLEGAL", "topic refused INVALID"),
+                group.drainEvents());
     }
 }

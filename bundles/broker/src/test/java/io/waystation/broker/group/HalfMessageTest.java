@@ -16,21 +16,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 final class HalfMessageTest {
-    private static final String GIVEN_UP = "TRANS_CHECK_MAX_TIME_TOPIC";
+    private static final String DISCARDED_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
 
     private GroupFixture group = new GroupFixture();
 
     @BeforeEach
     void start() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
     }
 
     @Test
-    void nobodySeesAHalfMessage() {
+    void halfMessageIsInvisible() {
         MessageDraft half = half("a");
-        assertEquals(half.position(), half.queueOffset(), "by which it is ended");
-        assertEquals(List.of("made T", "stored T/1@" + half.position()), group.takeTold());
+        assertEquals(half.position(), half.queueOffset(), "the offset identifies the transaction");
+        assertEquals(List.of("made T", "stored T/1@" + half.position()), group.drainEvents());
         assertEquals(List.of(), group.bodies("T", 1));
         assertFalse(group.engine.view().finder().at(half.position(), (offset, found) -> true));
     }
@@ -41,17 +41,17 @@ final class HalfMessageTest {
         MessageDraft half = half("a");
         group.listener().onAcknowledged(group.store.log().bounds().endPosition());
         group.executor.run();
-        assertEquals(List.of(), group.takeTold());
+        assertEquals(List.of(), group.drainEvents());
 
         group.listener().onCommitted(group.store.log().bounds().lastIndex());
         group.executor.run();
-        assertEquals(List.of("made T", "stored T/1@" + half.position()), group.takeTold());
+        assertEquals(List.of("made T", "stored T/1@" + half.position()), group.drainEvents());
     }
 
     @Test
-    void commitShowsIt() {
+    void commitMakesMessageVisible() {
         MessageDraft half = half("a");
-        group.pass(1_000);
+        group.advanceMs(1_000);
         end(half.position(), true);
         assertEquals(List.of("a"), group.bodies("T", 1));
         StoredMessage message = group.messages("T", 1).getFirst();
@@ -59,26 +59,26 @@ final class HalfMessageTest {
         assertEquals(SysFlag.TRANSACTION_COMMIT, message.sysFlag() & SysFlag.TRANSACTION_MASK);
         assertEquals(group.environment.wallMs(), message.storeTimestamp());
         assertEquals(1, message.sysFlag() & SysFlag.COMPRESSED, "other flags stay");
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
-    void rollbackLetsItGo() {
+    void rollbackDropsMessage() {
         MessageDraft half = half("a");
         end(half.position(), false);
-        group.pass(100_000);
+        group.advanceMs(100_000);
         assertEquals(List.of(), group.bodies("T", 1));
         assertEquals(List.of(), group.checks);
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
-    void refusesToEndWhatIsOver() {
+    void refusesToEndFinishedTransaction() {
         long committed = half("a").position();
         long rolledBack = half("b").position();
         end(committed, true);
         end(rolledBack, false);
-        group.takeTold();
+        group.drainEvents();
         end(committed, true);
         end(committed, false);
         end(rolledBack, true);
@@ -89,52 +89,52 @@ final class HalfMessageTest {
                         "end refused OVER",
                         "end refused OVER",
                         "end refused OVER"),
-                group.takeTold());
+                group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
     @Test
-    void refusesASecondEndWhileTheFirstIsUnderWay() {
+    void refusesSecondEndWhileFirstIsInFlight() {
         long position = half("a").position();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         end(position, true);
         end(position, false);
-        assertEquals(List.of("end refused OVER"), group.takeTold());
+        assertEquals(List.of("end refused OVER"), group.drainEvents());
         group.store.log().hold(false);
         group.store.log().flush();
         group.executor.run();
-        assertEquals(List.of("end done"), group.takeTold());
+        assertEquals(List.of("end done"), group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
     @Test
-    void onlyItsOwnProducerGroupEndsIt() {
+    void refusesEndFromOtherProducerGroup() {
         long position = half("a").position();
-        group.takeTold();
+        group.drainEvents();
         group.engine
                 .pending()
                 .endTransaction(
                         new TransactionEnd(position, "others", true, false),
                         group.completion("end"));
         group.executor.run();
-        assertEquals(List.of("end refused INVALID"), group.takeTold());
+        assertEquals(List.of("end refused INVALID"), group.drainEvents());
         assertEquals(List.of(), group.bodies("T", 1));
     }
 
     @Test
-    void asksTheProducerUntilItKnows() {
+    void repeatsChecksUntilTransactionEnds() {
         group.producers.add("P");
         long position = half("a").position();
-        group.takeTold();
-        group.pass(5_999);
-        assertEquals(List.of(), group.takeTold());
-        group.pass(1);
-        assertEquals(List.of("check P"), group.takeTold());
-        group.pass(29_999);
-        assertEquals(List.of(), group.takeTold());
-        group.pass(1);
-        assertEquals(List.of("check P"), group.takeTold());
+        group.drainEvents();
+        group.advanceMs(5_999);
+        assertEquals(List.of(), group.drainEvents());
+        group.advanceMs(1);
+        assertEquals(List.of("check P"), group.drainEvents());
+        group.advanceMs(29_999);
+        assertEquals(List.of(), group.drainEvents());
+        group.advanceMs(1);
+        assertEquals(List.of("check P"), group.drainEvents());
         TransactionCheck check = group.checks.getLast();
         assertEquals(position, check.position());
         StoredMessage message = new StoredMessage().wrap(check.message(), 0);
@@ -142,42 +142,42 @@ final class HalfMessageTest {
         assertEquals(1, message.queueId());
         assertEquals(position, message.physicalOffset());
         end(position, true);
-        group.pass(100_000);
+        group.advanceMs(100_000);
         assertEquals(2, group.checks.size());
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
     @Test
-    void givesUpWhenNobodyAnswers() {
+    void discardsMessageAfterMaximumChecks() {
         group.producers.add("P");
         long position = half("a").position();
-        group.pass(6_000 + 2 * 30_000);
-        assertEquals(2, group.checks.size(), "as often as the rule says");
+        group.advanceMs(6_000 + 2 * 30_000);
+        assertEquals(2, group.checks.size(), "the configured number of checks");
         assertEquals(List.of(), group.bodies("T", 1));
-        assertEquals(List.of("a"), group.bodies(GIVEN_UP, 0));
-        StoredMessage message = group.messages(GIVEN_UP, 0).getFirst();
+        assertEquals(List.of("a"), group.bodies(DISCARDED_TOPIC, 0));
+        StoredMessage message = group.messages(DISCARDED_TOPIC, 0).getFirst();
         assertEquals("T", message.property("REAL_TOPIC"));
         assertEquals("1", message.property("REAL_QID"));
         end(position, true);
-        assertTrue(group.takeTold().contains("end refused OVER"));
-        assertNoneWaits();
+        assertTrue(group.drainEvents().contains("end refused OVER"));
+        assertNonePending();
     }
 
     @Test
-    void whereNobodyIsThereToAskNothingCounts() {
+    void countsNoChecksWithoutConnectedProducer() {
         half("a");
-        group.pass(600_000);
+        group.advanceMs(600_000);
         assertEquals(List.of(), group.checks);
         group.producers.add("P");
-        group.pass(30_000);
+        group.advanceMs(30_000);
         assertEquals(1, group.checks.size());
         group.producers.clear();
-        group.pass(3_600_000);
-        assertEquals(List.of("a"), group.bodies(GIVEN_UP, 0), "too old");
+        group.advanceMs(3_600_000);
+        assertEquals(List.of("a"), group.bodies(DISCARDED_TOPIC, 0), "too old");
     }
 
     @Test
-    void writesNothingWhileNobodyIsThereToAsk() {
+    void writesNothingWithoutConnectedProducer() {
         half("a");
         assertWritesNothing();
         restart(group.store.withLogOnly());
@@ -186,97 +186,97 @@ final class HalfMessageTest {
 
     private void assertWritesNothing() {
         long frames = group.store.log().bounds().lastIndex();
-        group.pass(600_000);
+        group.advanceMs(600_000);
         assertEquals(frames, group.store.log().bounds().lastIndex());
     }
 
     @Test
-    void asksAProducerAsSoonAsItIsBack() {
+    void checksAsSoonAsProducerReconnects() {
         half("a");
         long position = half("b").position();
-        group.pass(600_000);
+        group.advanceMs(600_000);
         end(position, false);
         group.producers.add("P");
-        group.pass(1_000);
-        assertEquals(1, group.checks.size(), "one is over");
-        group.pass(29_000);
+        group.advanceMs(1_000);
+        assertEquals(1, group.checks.size(), "one transaction has already ended");
+        group.advanceMs(29_000);
         assertEquals(1, group.checks.size());
-        group.pass(1_000);
+        group.advanceMs(1_000);
         assertEquals(2, group.checks.size());
     }
 
     @Test
-    void nobodyWaitsBehindProducersThatAreGone() {
-        MessageDraft.Half gone = new MessageDraft.Half("gone", 500);
+    void disconnectedProducersDoNotDelayOtherChecks() {
+        MessageDraft.Half disconnected = new MessageDraft.Half("gone", 500);
         for (int i = 0; i < 10_000; i++) {
-            group.send("T", 1, List.of(GroupFixture.draft("gone", "").half(gone)));
+            group.send("T", 1, List.of(GroupFixture.draft("gone", "").half(disconnected)));
         }
         group.executor.run();
         group.producers.add("P");
         half("a", 500);
-        group.pass(2_000);
+        group.advanceMs(2_000);
         assertEquals(1, group.checks.size());
         assertEquals("P", group.checks.getFirst().producerGroup());
     }
 
     @Test
-    void immunityMovesTheFirstCheckAndEndsTheFreeCommit() {
+    void immunityDelaysFirstCheckAndLimitsDirectCommit() {
         group.producers.add("P");
         long first = half("a", 60_000).position();
         long second = half("b", 60_000).position();
-        group.pass(59_000);
+        group.advanceMs(59_000);
         assertEquals(List.of(), group.checks);
         end(first, true);
-        group.pass(1_001);
+        group.advanceMs(1_001);
         assertEquals(1, group.checks.size());
-        group.takeTold();
+        group.drainEvents();
         end(second, true);
-        assertEquals(List.of("end refused OVER"), group.takeTold());
+        assertEquals(List.of("end refused OVER"), group.drainEvents());
         group.engine
                 .pending()
                 .endTransaction(
                         new TransactionEnd(second, "P", true, true), group.completion("answer"));
         group.executor.run();
-        assertEquals(List.of("answer done"), group.takeTold());
+        assertEquals(List.of("answer done"), group.drainEvents());
         assertEquals(List.of("a", "b"), group.bodies("T", 1));
     }
 
     @Test
-    void remembersHalvesAndTheirChecksThroughARestart() {
+    void keepsHalfMessagesAndCheckCountsAcrossRestart() {
         group.producers.add("P");
         List<Long> positions = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             positions.add(half("m" + i).position());
         }
-        group.pass(6_000);
+        group.advanceMs(6_000);
         assertEquals(3, group.checks.size());
         restart(group.store.withLogOnly());
         group.producers.add("P");
         end(positions.get(0), true);
         end(positions.get(1), false);
-        group.pass(30_000);
+        group.advanceMs(30_000);
         assertEquals(1, group.checks.size());
-        group.pass(30_000);
-        assertEquals(1, group.checks.size(), "two in all");
+        group.advanceMs(30_000);
+        assertEquals(1, group.checks.size(), "two checks in total");
         assertEquals(List.of("m0"), group.bodies("T", 1));
-        assertEquals(List.of("m2"), group.bodies(GIVEN_UP, 0));
+        assertEquals(List.of("m2"), group.bodies(DISCARDED_TOPIC, 0));
     }
 
     @Test
-    void keepsHalvesWhenTheLogAroundThemGoes() {
+    void keepsHalfMessagesWhenLogIsTrimmed() {
         group.producers.add("P");
         long position = half("a").position();
         group.send("T", 0, "end");
         group.executor.run();
         long end = group.store.status().appliedPosition();
         group.engine.trim(end, group.completion("trim"));
-        group.pass(6_000);
+        group.advanceMs(6_000);
         assertEquals(end, group.store.status().trimmedPosition());
         assertEquals(1, group.checks.size());
         restart(group.store);
         end(position, true);
         assertEquals(List.of("a"), group.bodies("T", 1));
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
@@ -284,11 +284,11 @@ final class HalfMessageTest {
         long position = half("a").position();
         group.engine.deleteTopic("T", group.completion("delete"));
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         end(position, true);
-        assertEquals(List.of("end refused TOPIC_UNKNOWN"), group.takeTold());
+        assertEquals(List.of("end refused TOPIC_UNKNOWN"), group.drainEvents());
         end(position, false);
-        assertEquals(List.of("end done"), group.takeTold());
+        assertEquals(List.of("end done"), group.drainEvents());
         assertNull(group.engine.view().topic("T"));
     }
 
@@ -326,7 +326,7 @@ final class HalfMessageTest {
         group.started();
     }
 
-    private void assertNoneWaits() {
+    private void assertNonePending() {
         assertEquals(
                 List.of(),
                 group.store.stateAsText().keySet().stream()

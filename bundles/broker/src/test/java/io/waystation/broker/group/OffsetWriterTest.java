@@ -26,15 +26,15 @@ final class OffsetWriterTest {
         LogFrame frame = Objects.requireNonNull(group.store.log().read(index));
         assertTrue(frame.payload().remaining() < 120, "ten updates are merged into one");
 
-        group.takeTold();
+        group.drainEvents();
         group.engine.updateOffsets("g", queue, new long[] {10}, group.completion("same"));
         group.executor.run();
-        assertEquals(List.of("same done"), group.takeTold());
+        assertEquals(List.of("same done"), group.drainEvents());
         assertEquals(index, group.store.log().bounds().lastIndex());
     }
 
     @Test
-    void writesOffsetsThatNobodyWaitsForTogether() {
+    void batchesAsyncOffsetCommits() {
         group.started();
         long before = group.store.log().bounds().lastIndex();
         for (int i = 1; i <= 10; i++) {
@@ -43,22 +43,22 @@ final class OffsetWriterTest {
             group.executor.run();
         }
         assertEquals(before, group.store.log().bounds().lastIndex());
-        group.pass(20);
+        group.advanceMs(20);
         assertEquals(before + 1, group.store.log().bounds().lastIndex());
         assertEquals(10, group.engine.view().offset("g", 5));
         assertEquals(10, group.engine.view().offset("h", 5));
     }
 
     @Test
-    void anOffsetThatWasNotedBeforeAnUpdateDoesNotUndoIt() {
+    void earlierAsyncOffsetDoesNotOverwriteUpdate() {
         group.started();
         group.engine.noteOffset("g", 5, 1);
         group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
-        group.pass(100);
+        group.advanceMs(100);
         assertEquals(7, group.engine.view().offset("g", 5));
         group.engine.noteOffset("g", 5, 8);
-        group.pass(100);
+        group.advanceMs(100);
         assertEquals(8, group.engine.view().offset("g", 5));
     }
 }

@@ -4,28 +4,28 @@ import io.waystation.broker.memory.MemoryGroupStore;
 
 import java.util.List;
 
-/** A group with a topic of one queue, and consumers by POP. */
+/** Base class for tests that consume a single-queue topic by POP. */
 abstract class PopFixture {
     static final long INVISIBLE_MS = 10_000;
 
-    /** What was given out is in the log after this. */
-    static final long WRITTEN_MS = 5;
+    /** The time after which an unordered delivery has been written to the log. */
+    static final long LINGER_MS = 5;
 
     GroupFixture group = new GroupFixture().started();
 
     PopProbe pop(int messages) {
-        return pop(PopProbe.wanted(messages, INVISIBLE_MS, 0));
+        return pop(PopProbe.unordered(messages, INVISIBLE_MS, 0));
     }
 
-    PopProbe pop(PopCommand.Wanted wanted) {
-        PopProbe probe = popNow(wanted);
-        group.pass(WRITTEN_MS);
+    PopProbe pop(PopCommand.Wanted parameters) {
+        PopProbe probe = popNow(parameters);
+        group.advanceMs(LINGER_MS);
         return probe;
     }
 
-    /** What it gets is not in the log yet. */
-    PopProbe popNow(PopCommand.Wanted wanted) {
-        PopProbe probe = new PopProbe(wanted, group.told);
+    /** Pops without advancing the clock, so an unordered delivery is not in the log yet. */
+    PopProbe popNow(PopCommand.Wanted parameters) {
+        PopProbe probe = new PopProbe(parameters, group.events);
         group.engine.pops().pop(probe);
         group.executor.run();
         return probe;
@@ -40,7 +40,7 @@ abstract class PopFixture {
         group.engine.putTopic(new TopicSettings("T", 0, 1, 1, 6, 0, false), group.topicReply());
         group.send("T", 0, bodies);
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
     }
 
     long offset() {
@@ -52,7 +52,7 @@ abstract class PopFixture {
         return topic == null ? -1 : topic.queue(0);
     }
 
-    void acknowledgeSoon(PopReceipt receipt) {
+    void queueAcknowledgement(PopReceipt receipt) {
         group.engine.pops().acknowledge("g", List.of(receipt), group.reply("settled"));
     }
 
@@ -63,6 +63,6 @@ abstract class PopFixture {
         group = new GroupFixture(store, true, GroupSetup.Retention.FOREVER);
         group.environment.setWallMs(wallMs);
         group.started();
-        group.takeTold();
+        group.drainEvents();
     }
 }

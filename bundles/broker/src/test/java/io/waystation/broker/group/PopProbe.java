@@ -8,29 +8,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** Asks for messages of topic T, and keeps what it gets. */
+/** A POP request for topic T that records the messages and the outcome it receives. */
 final class PopProbe extends PopCommand {
     final List<String> bodies = new ArrayList<>();
-    final List<Place> places = new ArrayList<>();
+    final List<Place> locations = new ArrayList<>();
 
-    /** How it ended; empty as long as it waits. */
-    String end = "";
+    /** The outcome of the request, or an empty string while it is waiting. */
+    String outcome = "";
 
-    /** Set to keep reads for later. */
+    /** If true, a disk read is saved in {@link #deferred} instead of being run. */
     boolean defers;
 
     Runnable deferred = () -> {};
-    boolean isGone;
+    boolean isCancelled;
     IntPredicate tags = hash -> true;
 
-    private final List<String> told;
+    private final List<String> events;
 
-    PopProbe(Wanted wanted, List<String> told) {
-        super(wanted);
-        this.told = told;
+    PopProbe(Wanted parameters, List<String> events) {
+        super(parameters);
+        this.events = events;
     }
 
-    static Wanted wanted(int messages, long invisibleMs, long waitMs) {
+    static Wanted unordered(int messages, long invisibleMs, long waitMs) {
         return new Wanted(
                 "g",
                 "T",
@@ -50,14 +50,14 @@ final class PopProbe extends PopCommand {
     }
 
     List<PopReceipt> receipts() {
-        return places.stream().map(this::receipt).toList();
+        return locations.stream().map(this::receipt).toList();
     }
 
-    PopReceipt receipt(Place place) {
+    PopReceipt receipt(Place location) {
         return new PopReceipt(
                 wanted().group(),
-                place.topic().queue(place.queueId()),
-                place.offset(),
+                location.topic().queue(location.queueId()),
+                location.offset(),
                 popTimeMs());
     }
 
@@ -67,8 +67,8 @@ final class PopProbe extends PopCommand {
     }
 
     @Override
-    protected void take(Place place, int attempts, ByteBuffer message) {
-        places.add(place);
+    protected void take(Place location, int attempts, ByteBuffer message) {
+        locations.add(location);
         String body =
                 StandardCharsets.UTF_8
                         .decode(new StoredMessage().wrap(message, message.position()).body())
@@ -88,26 +88,26 @@ final class PopProbe extends PopCommand {
 
     @Override
     protected boolean isGone() {
-        return isGone;
+        return isCancelled;
     }
 
     @Override
     public void committed() {
-        end("got " + String.join(" ", bodies));
+        recordOutcome("got " + String.join(" ", bodies));
     }
 
     @Override
     protected void nothing(boolean isFull) {
-        end(isFull ? "full" : "nothing");
+        recordOutcome(isFull ? "full" : "nothing");
     }
 
     @Override
     public void refused(Refusal refusal) {
-        end("refused " + refusal.reason());
+        recordOutcome("refused " + refusal.reason());
     }
 
-    private void end(String how) {
-        end = end.isEmpty() ? how : end + " and then " + how;
-        told.add(how);
+    private void recordOutcome(String result) {
+        outcome = outcome.isEmpty() ? result : outcome + " and then " + result;
+        events.add(result);
     }
 }

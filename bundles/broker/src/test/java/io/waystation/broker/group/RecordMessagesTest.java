@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is found in the log of a group. */
+/** Tests how the messages in a group's log are found and classified. */
 final class RecordMessagesTest {
     private static final long WAIT_MS = 5_000;
 
@@ -29,7 +29,7 @@ final class RecordMessagesTest {
     }
 
     @Test
-    void tellsWhatWasSentFromWhatWaitsAndWhatHasWaited() {
+    void distinguishesSentPendingAndDeliveredMessages() {
         group.send("T", 1, "now", "and now");
         send(delayed("later"));
         send(delayed("recalled").keyed(new long[] {KeyHash.of("T", "k")}, 1));
@@ -37,7 +37,8 @@ final class RecordMessagesTest {
         send(half("open"));
         group.executor.run();
         long mirrored = group.store.log().bounds().lastIndex();
-        // In one record with a recall, which is the end of a wait, too.
+        // This message shares a record with a recall, whose TIMER_END entry must not be mistaken
+        // for a delivery.
         group.send("T", 1, "before a recall");
         recall();
         group.engine
@@ -46,7 +47,7 @@ final class RecordMessagesTest {
                         new TransactionEnd(half.position(), "P", true, false),
                         group.completion("committed"));
         group.executor.run();
-        group.pass(WAIT_MS);
+        group.advanceMs(WAIT_MS);
         assertEquals(
                 List.of(
                         "SENT now",

@@ -30,19 +30,19 @@ final class RetentionTest {
     private static final GroupSetup.Retention AN_HOUR = new GroupSetup.Retention(3_600_000, 0, 100);
 
     @Test
-    void trimsByAgeAndWritesThatDown() {
+    void trimsByAgeAndLogsTheTrim() {
         GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR).started();
         aging.send("T", 0, "old");
         aging.executor.run();
-        aging.pass(1_800_000);
+        aging.advanceMs(1_800_000);
         aging.send("T", 0, "young");
         aging.executor.run();
-        aging.pass(1_700_000);
+        aging.advanceMs(1_700_000);
         assertEquals(List.of("old", "young"), aging.bodies("T", 0));
-        aging.pass(200_000);
+        aging.advanceMs(200_000);
         assertEquals(List.of("young"), aging.bodies("T", 0));
-        aging.pass(1_900_000);
-        assertEquals(List.of(), aging.bodies("T", 0), "also what nothing came behind");
+        aging.advanceMs(1_900_000);
+        assertEquals(List.of(), aging.bodies("T", 0), "the last record expires too");
         aging.send("T", 0, "last");
         aging.executor.run();
         MemoryGroupStore replayed = aging.store.withLogOnly();
@@ -52,7 +52,7 @@ final class RetentionTest {
     }
 
     @Test
-    void tellsWhatItTrimsOnceAnHourAndAtOnceForAnotherReason() {
+    void reportsTrimsHourlyAndImmediatelyForNewCause() {
         GroupFixture full =
                 new GroupFixture(
                                 new MemoryGroupStore(),
@@ -63,83 +63,84 @@ final class RetentionTest {
         for (int minute = 0; minute < 10; minute++) {
             full.send("T", 0, "x".repeat(5_000));
             full.executor.run();
-            full.pass(60_000);
+            full.advanceMs(60_000);
         }
         assertEquals(List.of(), full.takeTrimmed());
-        full.pass(3_300_000);
+        full.advanceMs(3_300_000);
         assertEquals(
                 List.of(new Trimmed(5267, firstMs + 60_000, Set.of(Cause.AGE))),
                 full.takeTrimmed());
         full.disk(new DiskUsage(1_000_000, 147_000));
-        full.pass(20_000);
+        full.advanceMs(20_000);
         assertEquals(
                 List.of(new Trimmed(25995, firstMs + 360_000, Set.of(Cause.AGE, Cause.DISK))),
                 full.takeTrimmed());
         full.disk(DiskUsage.UNLIMITED);
-        full.pass(10_000_000);
+        full.advanceMs(10_000_000);
         List<Trimmed> last = full.takeTrimmed();
-        assertEquals(1, last.size(), () -> "nothing is said of what are no messages: " + last);
+        assertEquals(1, last.size(), () -> "trims without messages are not reported: " + last);
         assertEquals(-1, last.getFirst().keptFromMs());
     }
 
     @Test
-    void trimsForSpaceOnlyWhereThatHelps() {
+    void trimsForSpaceOnlyIfItFreesEnough() {
         GroupFixture full =
                 new GroupFixture(new MemoryGroupStore(), true, new GroupSetup.Retention(0, 0, 85))
                         .started();
         full.send("T", 0, "x".repeat(5_000));
         full.executor.run();
-        full.pass(700_000);
+        full.advanceMs(700_000);
         full.send("T", 0, "young");
         full.executor.run();
         full.disk(new DiskUsage(1_000_000, 60_000));
-        full.pass(20_000);
-        assertEquals(2, full.bodies("T", 0).size(), "others have filled the disk");
+        full.advanceMs(20_000);
+        assertEquals(2, full.bodies("T", 0).size(), "other files have filled the disk");
         full.disk(new DiskUsage(1_000_000, 147_000));
-        full.pass(20_000);
+        full.advanceMs(20_000);
         assertEquals(List.of("young"), full.bodies("T", 0));
     }
 
     @Test
-    void obeysTheControllerAndDeletesNothingForItsAgeBeforeThatHasSpoken() {
+    void appliesControllerLimitsAndDefersAgeRetentionUntilKnown() {
         GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR);
         Controller controller = new Controller();
-        aging.engine.attach(new Joining(), ReplicaPorts.ALONE.with(controller));
+        aging.engine.attach(new JoiningStrategy(), ReplicaPorts.ALONE.with(controller));
         aging.executor.run();
         aging.send("T", 0, "old");
         aging.executor.run();
-        aging.pass(7_200_000);
-        assertEquals(List.of("old"), aging.bodies("T", 0), "it may be wanted for longer");
+        aging.advanceMs(7_200_000);
+        assertEquals(
+                List.of("old"), aging.bodies("T", 0), "the controller may set a longer retention");
         controller.decide(1, Map.of(GroupOptions.RETENTION_HOURS, "3"));
-        aging.pass(20_000);
+        aging.advanceMs(20_000);
         assertEquals(List.of("old"), aging.bodies("T", 0));
         controller.decide(2, Map.of(GroupOptions.RETENTION_HOURS, "2"));
-        aging.pass(60_000);
+        aging.advanceMs(60_000);
         assertEquals(List.of(), aging.bodies("T", 0));
 
         aging.send("T", 0, "young");
         aging.executor.run();
         controller.decide(3, Map.of(GroupOptions.RETENTION_BYTES, "1"));
         assertEquals(new GroupSetup.Retention(3_600_000, 1, 100), aging.engine.retention());
-        aging.pass(20_000);
+        aging.advanceMs(20_000);
         assertEquals(List.of(), aging.bodies("T", 0));
         controller.decide(4, Map.of());
         assertEquals(AN_HOUR, aging.engine.retention());
     }
 
     @Test
-    void trimsAtOnceWhenItIsTold() {
+    void trimsImmediatelyOnRequest() {
         GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR).started();
         aging.send("T", 0, "old");
         aging.executor.run();
-        // One tick, and it looks by itself at every tenth.
+        // Advancing the clock in one step runs only one tick, and retention runs on every tenth.
         aging.environment.advanceMs(7_200_000);
         aging.executor.run();
         assertEquals(List.of("old"), aging.bodies("T", 0));
-        aging.takeTold();
+        aging.drainEvents();
         aging.engine.trimExpired(aging.completion("trim"));
         aging.executor.run();
-        assertEquals(List.of("trim done"), aging.takeTold());
+        assertEquals(List.of("trim done"), aging.drainEvents());
         assertEquals(List.of(), aging.bodies("T", 0));
     }
 
@@ -152,16 +153,19 @@ final class RetentionTest {
         aging.engine.trimHolds().put("a mirror", (wanted, isDiskPressure) -> held);
         aging.send("T", 0, "held");
         aging.engine.trim(Long.MAX_VALUE, aging.completion("trim"));
-        aging.pass(3_700_000);
+        aging.advanceMs(3_700_000);
         assertEquals(List.of("held"), aging.bodies("T", 0));
 
         aging.engine.trimHolds().remove("a mirror");
-        aging.pass(10_000);
+        aging.advanceMs(10_000);
         assertEquals(List.of(), aging.bodies("T", 0));
     }
 
-    /** As strategies do whose replicas the controller knows. */
-    private static final class Joining implements ReplicationStrategy {
+    /**
+     * Wraps the {@code single} strategy and registers with the controller, as replicated strategies
+     * do.
+     */
+    private static final class JoiningStrategy implements ReplicationStrategy {
         private final ReplicationStrategy single = new SingleReplicationStrategy();
 
         @Override
@@ -200,7 +204,7 @@ final class RetentionTest {
 
         @Override
         public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-            // Nobody follows.
+            // The group has no slaves.
         }
 
         @Override
@@ -210,7 +214,7 @@ final class RetentionTest {
 
         @Override
         public void leave() {
-            // It is asked no more.
+            // The stub has nothing to release.
         }
     }
 }

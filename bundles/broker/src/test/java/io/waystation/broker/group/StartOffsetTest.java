@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 
-/** Where consumer groups that ask for the last offset start, in a log beyond 4 GiB. */
+/**
+ * Tests the start offset of consumer groups that consume from the last offset, in a log larger than
+ * 4 GiB.
+ */
 final class StartOffsetTest extends PopFixture {
     @Test
     void popDeliversTheFirstMessagesOfAddedQueues() {
@@ -106,7 +109,7 @@ final class StartOffsetTest extends PopFixture {
     }
 
     private List<String> popFromLast() {
-        PopCommand.Wanted wanted =
+        PopCommand.Wanted parameters =
                 new PopCommand.Wanted(
                         "g",
                         "T",
@@ -118,6 +121,6 @@ final class StartOffsetTest extends PopFixture {
                         false,
                         false,
                         0);
-        return pop(wanted).bodies.stream().sorted().toList();
+        return pop(parameters).bodies.stream().sorted().toList();
     }
 }

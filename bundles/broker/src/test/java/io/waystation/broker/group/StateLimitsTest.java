@@ -21,7 +21,7 @@ final class StateLimitsTest {
         group.send("T0", 0, "b");
         group.send("%RETRY%g", 0, "retry");
         group.executor.run();
-        assertEquals("refused INVALID", group.takeTold().getFirst());
+        assertEquals("refused INVALID", group.drainEvents().getFirst());
         assertEquals(List.of("a", "b"), group.bodies("T0", 0));
         assertEquals(List.of("retry"), group.bodies("%RETRY%g", 0));
         assertAlarm("topics");
@@ -33,7 +33,7 @@ final class StateLimitsTest {
         group.engine.ensureGroup("another", group.completion("new"));
         group.engine.ensureGroup("g0", group.completion("old"));
         group.executor.run();
-        assertEquals(List.of("new refused INVALID", "old done"), group.takeTold());
+        assertEquals(List.of("new refused INVALID", "old done"), group.drainEvents());
         assertAlarm("consumer groups");
     }
 
@@ -57,7 +57,7 @@ final class StateLimitsTest {
         group.engine.updateOffsets(
                 name, new long[] {0}, new long[] {7}, group.completion("commit"));
         group.executor.run();
-        return group.takeTold();
+        return group.drainEvents();
     }
 
     private void fill(int count, IntConsumer command) {
@@ -68,7 +68,7 @@ final class StateLimitsTest {
             }
         }
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
     }
 
     private void assertAlarm(String subject) {

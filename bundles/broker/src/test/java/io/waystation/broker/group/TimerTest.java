@@ -23,20 +23,20 @@ final class TimerTest {
     @BeforeEach
     void start() {
         group.started();
-        group.takeTold();
+        group.drainEvents();
     }
 
     @Test
-    void deliversAMessageWhenItsTimeHasCome() {
+    void deliversMessageAtDueTime() {
         sendIn(2_500, "later");
-        assertEquals(List.of("made T", "stored T/1@0"), group.takeTold());
-        group.pass(2_499);
+        assertEquals(List.of("made T", "stored T/1@0"), group.drainEvents());
+        group.advanceMs(2_499);
         assertEquals(List.of(), group.bodies("T", 1), "not early");
-        group.pass(1);
+        group.advanceMs(1);
         assertEquals(List.of("later"), group.bodies("T", 1), "not late");
-        group.pass(100_000);
+        group.advanceMs(100_000);
         assertEquals(List.of("later"), group.bodies("T", 1), "once");
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
@@ -46,10 +46,10 @@ final class TimerTest {
         MessageDraft broken = GroupFixture.draft("broken", "").born(1, ByteBuffer.allocate(9));
         group.send("T", 1, List.of(broken.deliverAt(group.environment.clock().wallMs() + 500)));
         sendIn(500, "after");
-        group.takeTold();
-        assertThrows(RuntimeException.class, () -> group.pass(500));
-        group.pass(5_000);
-        assertEquals(List.of("unreadable"), group.takeTold());
+        group.drainEvents();
+        assertThrows(RuntimeException.class, () -> group.advanceMs(500));
+        group.advanceMs(5_000);
+        assertEquals(List.of("unreadable"), group.drainEvents());
         assertEquals(List.of("before", "after"), group.bodies("T", 1));
     }
 
@@ -58,14 +58,14 @@ final class TimerTest {
     void deliversAfterAPeriodicTaskHasFailed() {
         sendIn(5_000, "later");
         group.disk(null);
-        assertThrows(RuntimeException.class, () -> group.pass(1_000));
+        assertThrows(RuntimeException.class, () -> group.advanceMs(1_000));
         group.disk(DiskUsage.UNLIMITED);
-        group.pass(4_000);
+        group.advanceMs(4_000);
         assertEquals(List.of("later"), group.bodies("T", 1));
     }
 
     @Test
-    void deliversWhatWasSentWithANewPlaceAndTime() {
+    void deliversOriginalMessageWithNewPositionAndStoreTime() {
         ByteBuffer host = ByteBuffer.allocate(20).put(15, (byte) 1).putInt(16, 99);
         MessageDraft draft =
                 GroupFixture.draft("body", "TAGS" + (char) 1 + "A")
@@ -78,9 +78,9 @@ final class TimerTest {
                         .deliverAt(group.environment.wallMs() + 1_000);
         group.send("T", 2, List.of(draft));
         group.executor.run();
-        long waited = draft.position();
+        long timerPosition = draft.position();
         assertEquals(0, draft.queueOffset());
-        group.pass(1_000);
+        group.advanceMs(1_000);
         StoredMessage message = group.messages("T", 2).getFirst();
         assertEquals("T", message.topic());
         assertEquals(2, message.queueId());
@@ -92,28 +92,31 @@ final class TimerTest {
         assertEquals("A", message.property("TAGS"));
         assertEquals("DefaultCluster", message.property("CLUSTER"));
         assertEquals(group.environment.wallMs(), message.storeTimestamp());
-        assertTrue(message.physicalOffset() > waited);
+        assertTrue(message.physicalOffset() > timerPosition);
         List<Long> byKey = new ArrayList<>();
         group.engine.view().finder().byKey(KeyHash.of("T", "k"), 0, Long.MAX_VALUE, byKey::add);
-        assertEquals(List.of(message.physicalOffset()), byKey, "by its key only once delivered");
+        assertEquals(
+                List.of(message.physicalOffset()),
+                byKey,
+                "only the delivered copy is indexed by key");
     }
 
     @Test
-    void deliversAtOnceWhatIsDueBefore() {
+    void deliversOverdueMessageImmediately() {
         sendIn(0, "now");
         sendIn(-5_000, "past");
         assertEquals(List.of("now", "past"), group.bodies("T", 1));
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
-    void deliversInTheOrderOfTimeHoweverItCame() {
+    void deliversInDueOrderRegardlessOfSendOrder() {
         for (int second : new int[] {5, 1, 4, 2, 3}) {
             sendIn(second * 1_000L, "after " + second);
         }
-        group.pass(3_000);
+        group.advanceMs(3_000);
         assertEquals(List.of("after 1", "after 2", "after 3"), group.bodies("T", 1));
-        group.pass(2_000);
+        group.advanceMs(2_000);
         assertEquals(5, group.bodies("T", 1).size());
     }
 
@@ -121,55 +124,55 @@ final class TimerTest {
     void deliversMoreThanItHoldsInMemory() {
         int count = 20_000;
         for (int i = count; i > 0; i--) {
-            group.send("T", 1, List.of(in(10_000 + i, "m" + i)));
+            group.send("T", 1, List.of(dueIn(10_000 + i, "m" + i)));
             if (i % 100 == 0) {
                 group.executor.run();
             }
         }
         group.executor.run();
-        group.pass(20_000);
+        group.advanceMs(20_000);
         assertEquals(10_000, group.bodies("T", 1).size());
-        group.pass(10_000);
+        group.advanceMs(10_000);
         List<String> bodies = group.bodies("T", 1);
         assertEquals(count, bodies.size());
         for (int i = 0; i < count; i++) {
             assertEquals("m" + (i + 1), bodies.get(i));
         }
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
-    void deliversAtTheStartWhatBecameDueMeanwhile() {
+    void deliversOverdueMessagesAtStartup() {
         sendIn(5_000, "a");
         sendIn(50_000, "b");
         long dueMs = group.environment.wallMs() + 5_000;
         restart(group.store, dueMs + 60_000 - 15_001);
         assertEquals(List.of("a"), group.bodies("T", 1));
-        group.pass(1);
+        group.advanceMs(1);
         assertEquals(List.of("a", "b"), group.bodies("T", 1));
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
-    void knowsWhatWaitsFromTheLogAlone() {
+    void rebuildsScheduledMessagesFromLog() {
         sendIn(1_000, "a");
         sendIn(9_000, "b");
-        group.pass(2_000);
+        group.advanceMs(2_000);
         restart(group.store.withLogOnly(), group.environment.wallMs());
-        group.pass(5_000);
-        assertEquals(List.of("a"), group.bodies("T", 1), "not once more");
-        group.pass(2_000);
+        group.advanceMs(5_000);
+        assertEquals(List.of("a"), group.bodies("T", 1), "not delivered twice");
+        group.advanceMs(2_000);
         assertEquals(List.of("a", "b"), group.bodies("T", 1));
     }
 
     @Test
-    void recallsAMessageThatWaits() {
-        MessageDraft first = in(5_000, "gone").keyed(new long[] {KeyHash.of("T", "k1")}, 1);
-        MessageDraft second = in(5_000, "stays").keyed(new long[] {KeyHash.of("T", "k2")}, 1);
+    void recallsScheduledMessage() {
+        MessageDraft first = dueIn(5_000, "gone").keyed(new long[] {KeyHash.of("T", "k1")}, 1);
+        MessageDraft second = dueIn(5_000, "stays").keyed(new long[] {KeyHash.of("T", "k2")}, 1);
         group.send("T", 1, List.of(first));
         group.send("T", 1, List.of(second));
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         long dueMs = group.environment.wallMs() + 5_000;
         recall(dueMs, "k1");
         recall(dueMs, "k1");
@@ -177,32 +180,35 @@ final class TimerTest {
         group.executor.run();
         recall(dueMs, "k1");
         group.executor.run();
-        group.takeTold()
-                .forEach(told -> assertTrue(told.equals("k1 done") || told.endsWith("OVER"), told));
-        group.pass(5_000);
+        group.drainEvents()
+                .forEach(
+                        event ->
+                                assertTrue(
+                                        event.equals("k1 done") || event.endsWith("OVER"), event));
+        group.advanceMs(5_000);
         assertEquals(List.of("stays"), group.bodies("T", 1));
         recall(dueMs, "k2");
         group.executor.run();
-        assertEquals(List.of("k2 refused OVER"), group.takeTold());
-        assertNoneWaits();
+        assertEquals(List.of("k2 refused OVER"), group.drainEvents());
+        assertNonePending();
     }
 
     @Test
-    void recallsOnlyOnceWhileTheFirstIsUnderWay() {
-        group.send("T", 1, List.of(in(5_000, "a").keyed(new long[] {KeyHash.of("T", "k")}, 1)));
+    void refusesSecondRecallWhileFirstIsInFlight() {
+        group.send("T", 1, List.of(dueIn(5_000, "a").keyed(new long[] {KeyHash.of("T", "k")}, 1)));
         group.executor.run();
-        group.takeTold();
+        group.drainEvents();
         group.store.log().hold(true);
         recall(group.environment.wallMs() + 5_000, "k");
         group.executor.run();
         recall(group.environment.wallMs() + 5_000, "k");
         group.executor.run();
-        assertEquals(List.of("k refused OVER"), group.takeTold());
-        group.pass(6_000);
+        assertEquals(List.of("k refused OVER"), group.drainEvents());
+        group.advanceMs(6_000);
         group.store.log().hold(false);
         group.store.log().flush();
         group.executor.run();
-        assertEquals(List.of("k done"), group.takeTold());
+        assertEquals(List.of("k done"), group.drainEvents());
         assertEquals(List.of(), group.bodies("T", 1));
     }
 
@@ -210,11 +216,11 @@ final class TimerTest {
     void deliversNothingThatIsNotCommitted() {
         group.store.log().hold(true);
         sendIn(1_000, "a");
-        group.pass(5_000);
-        assertEquals(List.of(), group.takeTold());
+        group.advanceMs(5_000);
+        assertEquals(List.of(), group.drainEvents());
         group.store.log().hold(false);
         group.store.log().flush();
-        group.pass(1_000);
+        group.advanceMs(1_000);
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
@@ -223,46 +229,46 @@ final class TimerTest {
         sendIn(1_000, "a");
         group.listener().onSlave(Term.NONE.next(), null);
         group.executor.run();
-        group.pass(5_000);
+        group.advanceMs(5_000);
         assertEquals(List.of(), group.bodies("T", 1));
         group.started();
-        group.pass(1_000);
+        group.advanceMs(1_000);
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
     @Test
-    void aDeletedTopicHasNoMessagesNeitherThoseThatWait() {
+    void dropsScheduledMessagesOfDeletedTopic() {
         sendIn(1_000, "a");
         group.engine.deleteTopic("T", group.completion("delete"));
-        group.pass(5_000);
+        group.advanceMs(5_000);
         assertEquals(List.of(), group.bodies("T", 1));
         assertNull(group.engine.view().topic("T"));
-        assertNoneWaits();
+        assertNonePending();
     }
 
     @Test
-    void deliversToAQueueThatIsThereWhenTheTopicWasMadeSmaller() {
-        group.send("T", 3, List.of(in(1_000, "a")));
+    void deliversToExistingQueueAfterTopicShrinks() {
+        group.send("T", 3, List.of(dueIn(1_000, "a")));
         group.executor.run();
         group.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
         group.executor.run();
-        group.pass(2_000);
+        group.advanceMs(2_000);
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
     @Test
-    void waitsForRoomOnTheDisk() {
+    void defersDeliveryWhileDiskIsFull() {
         sendIn(1_500, "a");
         group.disk(new DiskUsage(1_000_000, 0));
-        group.pass(5_000);
+        group.advanceMs(5_000);
         assertEquals(List.of(), group.bodies("T", 1));
         group.disk(DiskUsage.UNLIMITED);
-        group.pass(1_000);
+        group.advanceMs(1_000);
         assertEquals(List.of("a"), group.bodies("T", 1));
     }
 
     @Test
-    void keepsWhatWaitsWhenTheLogAroundItGoes() {
+    void keepsScheduledMessagesWhenLogIsTrimmed() {
         for (int i = 0; i < 10; i++) {
             sendIn(10_000 + i, "m" + i);
         }
@@ -273,23 +279,23 @@ final class TimerTest {
         group.executor.run();
         assertEquals(end, group.store.status().trimmedPosition());
         restart(group.store, group.environment.wallMs());
-        group.pass(11_000);
+        group.advanceMs(11_000);
         assertEquals(10, group.bodies("T", 1).size());
-        assertNoneWaits();
+        assertNonePending();
         assertEquals(0, copies(), "nothing is left behind");
     }
 
     @Test
-    void doesNotTrimFurtherThanItCanKeep() {
+    void limitsTrimByCopyQuota() {
         String body = "x".repeat(1_500);
         List<Long> positions = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            MessageDraft draft = in(10_000, body);
+            MessageDraft draft = dueIn(10_000, body);
             group.send("T", 1, List.of(draft));
             group.executor.run();
             positions.add(draft.position());
         }
-        group.takeTold();
+        group.drainEvents();
         long end = group.store.status().appliedPosition();
         group.engine.trim(end, group.completion("trim"));
         group.executor.run();
@@ -297,8 +303,8 @@ final class TimerTest {
                 positions.get(2), group.store.status().trimmedPosition(), "two fit into 4 KiB");
         group.engine.trim(end, group.completion("trim"));
         group.executor.run();
-        assertEquals(List.of("trim done", "trim held", "trim done"), group.takeTold());
-        group.pass(10_000);
+        assertEquals(List.of("trim done", "trim held", "trim done"), group.drainEvents());
+        group.advanceMs(10_000);
         assertEquals(4, group.bodies("T", 1).size());
         group.engine.trim(end, group.completion("trim"));
         group.executor.run();
@@ -307,10 +313,10 @@ final class TimerTest {
     }
 
     @Test
-    void stateIsTheSameWhenTheLogIsReadAnew() {
+    void replaysLogToSameState() {
         for (int i = 0; i < 50; i++) {
             sendIn(i * 500L, "m" + i);
-            group.pass(300);
+            group.advanceMs(300);
         }
         GroupFixture replayed =
                 new GroupFixture(group.store.withLogOnly(), true, GroupSetup.Retention.FOREVER);
@@ -320,21 +326,21 @@ final class TimerTest {
     }
 
     @Test
-    void costsNothingWhileNothingIsDue() {
+    void staysIdleWhileNothingIsDue() {
         sendIn(3_600_000, "far");
         long frames = group.store.log().bounds().lastIndex();
         int tasks = group.executor.tasksRun();
-        group.pass(60_000);
+        group.advanceMs(60_000);
         assertEquals(frames, group.store.log().bounds().lastIndex());
-        assertTrue(group.executor.tasksRun() - tasks <= 2 * 61, "a tick and a look a second");
+        assertTrue(group.executor.tasksRun() - tasks <= 2 * 61, "at most two tasks per second");
     }
 
-    private MessageDraft in(long ms, String body) {
+    private MessageDraft dueIn(long ms, String body) {
         return GroupFixture.draft(body, "").deliverAt(group.environment.wallMs() + ms);
     }
 
     private void sendIn(long ms, String body) {
-        group.send("T", 1, List.of(in(ms, body)));
+        group.send("T", 1, List.of(dueIn(ms, body)));
         group.executor.run();
     }
 
@@ -348,7 +354,7 @@ final class TimerTest {
         group.started();
     }
 
-    private void assertNoneWaits() {
+    private void assertNonePending() {
         assertEquals(List.of(), Objects.requireNonNull(keys('d')));
     }
 
@@ -356,8 +362,8 @@ final class TimerTest {
         return keys('r').stream().filter(key -> key.startsWith("[114, 1,")).count();
     }
 
-    private List<String> keys(char letter) {
-        String start = "[" + (int) letter + ",";
+    private List<String> keys(char prefix) {
+        String start = "[" + (int) prefix + ",";
         return group.store.stateAsText().keySet().stream()
                 .filter(key -> key.startsWith(start))
                 .toList();

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Timers, transactions and age retention when the wall clock is wrong or the group was down. */
+/**
+ * Tests timers, transactions and age retention when the wall clock is wrong or the group was down.
+ */
 final class WrongClockTest {
     private static final long HOUR_MS = 3_600_000;
     private static final long FOUR_DAYS_MS = 96 * HOUR_MS;
@@ -27,9 +29,9 @@ final class WrongClockTest {
     void aDelayCountsFromTheCorrectedClock() {
         runOnceEightHoursAhead();
         send(GroupFixture.draft("late", "").deliverAt(group.environment.wallMs() + 2 * HOUR_MS));
-        group.pass(2 * HOUR_MS - 1_000);
+        group.advanceMs(2 * HOUR_MS - 1_000);
         assertEquals(List.of(), group.bodies("T", 0));
-        group.pass(1_000);
+        group.advanceMs(1_000);
         assertEquals(List.of("late"), group.bodies("T", 0));
     }
 
@@ -38,7 +40,7 @@ final class WrongClockTest {
         runOnceEightHoursAhead();
         group.producers.add("P");
         send(half());
-        group.pass(7_000);
+        group.advanceMs(7_000);
         assertEquals(1, group.checks.size());
     }
 
@@ -46,10 +48,10 @@ final class WrongClockTest {
     void aJumpDoesNotAbandonOpenTransactions() {
         send(half());
         restart(FOUR_DAYS_MS);
-        group.pass(60_000);
-        assertEquals(List.of(), group.bodies(Names.GIVEN_UP_TOPIC, 0));
+        group.advanceMs(60_000);
+        assertEquals(List.of(), group.bodies(Names.DISCARDED_HALF_TOPIC, 0));
         group.producers.add("P");
-        group.pass(2_000);
+        group.advanceMs(2_000);
         assertEquals(1, group.checks.size());
     }
 
@@ -74,7 +76,7 @@ final class WrongClockTest {
         send(GroupFixture.draft("a", ""));
         group.environment.setWallMs(group.environment.wallMs() + FOUR_DAYS_MS);
         group.engine.trimExpired(group.completion("trim"));
-        group.pass(60_000);
+        group.advanceMs(60_000);
         assertEquals(List.of("a"), group.bodies("T", 0));
         assertTrue(isPaused());
     }
@@ -84,21 +86,21 @@ final class WrongClockTest {
         send(GroupFixture.draft("a", ""));
         run(3 * HOUR_MS);
         restart(60_000);
-        group.pass(20_000);
+        group.advanceMs(20_000);
         assertFalse(isPaused());
     }
 
     @Test
-    void aConfirmationEndsThePauseForGood() {
+    void aConfirmationEndsThePausePermanently() {
         send(GroupFixture.draft("old", ""));
         restart(FOUR_DAYS_MS);
         send(GroupFixture.draft("new", ""));
-        group.pass(2_000);
+        group.advanceMs(2_000);
         group.engine.retentionControl().resume(group.completion("resume"));
         group.executor.run();
         assertFalse(isPaused());
         restart(1_000);
-        group.pass(10_000);
+        group.advanceMs(10_000);
         assertEquals(List.of("new"), group.bodies("T", 0));
     }
 
@@ -108,14 +110,14 @@ final class WrongClockTest {
         restart(FOUR_DAYS_MS);
         group.environment.setFeatureLevel(FeatureLevel.V1);
         group.send("T", 1, "stamps the log with the new time");
-        group.pass(2_000);
+        group.advanceMs(2_000);
         restart(1_000);
         group.environment.setFeatureLevel(FeatureLevel.V1);
         run(HOUR_MS);
         assertEquals(List.of("a"), group.bodies("T", 0));
 
         group.engine.retentionControl().resume(group.completion("resume"));
-        group.pass(10_000);
+        group.advanceMs(10_000);
         assertEquals(List.of(), group.bodies("T", 0));
         assertEquals(1, group.engine.retentionControl().unreadDeleted());
         assertNull(RetentionCheckpoint.read(group.store.state()));
@@ -125,13 +127,13 @@ final class WrongClockTest {
     void theCheckpointKeepsItsFormat() {
         send(GroupFixture.draft("a", ""));
         restart(FOUR_DAYS_MS);
-        group.pass(1_000);
+        group.advanceMs(1_000);
         assertEquals(
                 "000001a32cf5c3e8000000000526581800000000149970000000000000000000",
                 HexFormat.of().formatHex(group.store.state().get(new byte[] {'K'})));
     }
 
-    /** Passes time in steps of a minute, which is cheaper than one tick for each second. */
+    /** Advances the clock in steps of a minute, which is cheaper than one tick per second. */
     private void run(long ms) {
         for (long left = ms; left > 0; left -= 60_000) {
             group.environment.advanceMs(60_000);

@@ -1,4 +1,4 @@
-/** The active alarms of a replica. */
+/** Tracks and logs the active alarms of a replica. */
 @NullMarked
 package io.waystation.broker.group.alarm;
 

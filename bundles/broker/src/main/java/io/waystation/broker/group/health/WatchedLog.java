@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The log that a strategy writes, with counts of the appends and fsyncs in flight. It has the
- * thread rules of {@link MessageLog}; {@link #activities} is for any thread and never blocks.
+ * A {@link MessageLog} decorator that counts the appends and fsyncs in flight. The threading rules
+ * of {@link MessageLog} apply, except that {@link #activities} is thread-safe and never blocks.
  */
 public final class WatchedLog implements MessageLog {
     private final MessageLog log;

@@ -13,7 +13,7 @@ import java.util.Arrays;
  * executor; readable on any thread.
  */
 public final class LineageState {
-    /** The encoded lineage as of the first record of the newest epoch. */
+    /** State key of the encoded lineage as of the first record of the newest epoch. */
     private static final byte[] KEY = {'L', 'n'};
 
     private volatile Lineage lineage;

@@ -29,8 +29,9 @@ public final class StoreLineage {
     }
 
     /**
-     * Returns whether two stores are proven to have the same records up to a position. Where their
-     * lineages prove nothing, as before feature level 3, the records that end there are compared.
+     * Returns whether two stores are proven to have the same records up to a position. If their
+     * lineages are inconclusive, as before feature level 3, the checksums of the records that end
+     * there are compared.
      */
     public static boolean agreeUpTo(GroupStore first, GroupStore second, long position) {
         Lineage.Comparison comparison = appended(first).compare(appended(second));
@@ -50,7 +51,7 @@ public final class StoreLineage {
             BatchRecord record = frame == null ? null : BatchRecord.of(frame.payload());
             return record != null && record.endPosition() == position ? record.crc() : 0;
         } catch (WaystationException damaged) {
-            // A damaged record proves nothing, and must not keep the store from opening.
+            // A damaged record cannot be compared, and must not prevent the store from opening.
             return 0;
         }
     }

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Pauses deletion by age after a clock jump or long downtime. The two look the same at a start, and
- * in both cases messages appear old that no consumer has had time to read. Used by the master, on
- * the group's executor.
+ * Pauses deletion by age after a clock jump or long downtime. The two are indistinguishable at
+ * startup, and both make messages appear old before consumers have had time to read them. Used by
+ * the master, on the group's executor.
  */
 public final class ClockGuard {
     private static final long PAUSE_MS = TimeUnit.HOURS.toMillis(24);
@@ -23,14 +23,16 @@ public final class ClockGuard {
     private long gapMs;
 
     /**
-     * @param hasMessages whether there is anything to protect
+     * Creates a guard.
+     *
+     * @param hasMessages returns whether the group has any messages to protect
      */
     public ClockGuard(NodeClock clock, BooleanSupplier hasMessages) {
         this.clock = clock;
         this.hasMessages = hasMessages;
     }
 
-    /** Begins a mastership with what the previous master recorded. */
+    /** Resumes from the previous master's checkpoint when this node becomes master. */
     public void start(RetentionCheckpoint previous) {
         readClocks();
         pauseLeftMs = previous.pauseLeftMs();

@@ -44,9 +44,9 @@ public final class RetentionAlarms {
     }
 
     /**
-     * Reports what holds the space that the disk needs.
+     * Reports the unread messages and the hold that prevent freeing disk space.
      *
-     * @param holder the {@link TrimHold} that limited the last trim, if any
+     * @param holder the name of the {@link TrimHold} that limited the last trim, if any
      * @param deletesUnread whether the disk limit deletes unread messages
      */
     public void diskPressure(Unread unread, @Nullable String holder, boolean deletesUnread) {

@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 
 /**
- * What retention must remember across restarts and failovers. The body of a {@code RETENTION} log
- * entry, and the value of state key {@code K}: four int64 in the order of the components.
+ * The retention state that survives restarts and failovers. It is the body of a {@code RETENTION}
+ * log entry and the value of state key {@code K}: four int64 in the order of the components.
  *
- * @param wallMs the master's wall clock when it wrote this; unlike a store time it can go back
+ * @param wallMs the master's wall clock at the checkpoint; unlike a store time, it can decrease
  * @param pauseLeftMs running time for which age retention stays paused; 0 if it is not paused
  * @param gapMs the clock jump or downtime that caused the pause; negative for a jump back
- * @param unreadDeleted unread messages that the group has deleted in total
+ * @param unreadDeleted the total number of unread messages that the group has deleted
  */
 public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, long unreadDeleted) {
     /** Encoded length in bytes. */
@@ -34,7 +34,8 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
     }
 
     /**
-     * Returns what a master starts from when the log has no checkpoint.
+     * Returns the locally stored checkpoint, or an initial one, for a master whose log has no
+     * checkpoint.
      *
      * @param activeMs a time at which the group is known to have run
      */
@@ -49,7 +50,10 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
                         local.unreadDeleted);
     }
 
-    /** Stores this beside the log, for feature level 1; returns false if the disk is full. */
+    /**
+     * Stores this checkpoint in the log's local metadata, as feature level 1 requires. Returns
+     * false if the disk is full.
+     */
     public boolean saveLocally(LogMeta meta) {
         ByteBuffer value = ByteBuffer.allocate(LENGTH);
         encode(value);

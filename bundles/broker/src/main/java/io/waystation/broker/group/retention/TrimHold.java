@@ -5,10 +5,10 @@ package io.waystation.broker.group.retention;
 public interface TrimHold {
     /**
      * Returns the first log position that must be kept. Called on the master, on the group's
-     * executor, before every trim whatever its cause, and again about every ten seconds while the
-     * trim is held. Must not block; may write log entries, for example to relocate messages.
+     * executor, before every trim regardless of its cause, and again about every ten seconds while
+     * the trim is held. Must not block; may write log entries, for example to relocate messages.
      *
-     * @param wantedPosition retention wants to delete everything before this position
+     * @param wantedPosition the position before which retention would delete everything
      * @param isDiskPressure whether the disk is short of space; if the hold stays, sends are
      *     refused once the disk is almost full
      * @return {@code wantedPosition} or more to allow the whole trim

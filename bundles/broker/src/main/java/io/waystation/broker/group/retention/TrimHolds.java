@@ -15,16 +15,18 @@ public final class TrimHolds {
     private volatile Predicate<String> trackedTopics = topic -> false;
 
     /**
-     * How far the log may be trimmed.
+     * The result of applying all holds to a trim.
      *
-     * @param holder the hold that prevents more; null if the whole trim is allowed
+     * @param position the position to which the log may be trimmed
+     * @param holder the name of the limiting hold; null if the whole trim is allowed
      */
     public record Limit(long position, @Nullable String holder) {}
 
     /**
      * Adds or replaces a hold.
      *
-     * @param holder names it in alarms, completing the sentence "The space is held by ..."
+     * @param holder the name of the hold in alarms, which completes the sentence "The space is held
+     *     by ..."
      */
     public void put(String holder, TrimHold hold) {
         holds.put(holder, hold);
@@ -36,8 +38,8 @@ public final class TrimHolds {
     }
 
     /**
-     * Names the topics that a feature consumes without consumer offsets, and protects with a hold.
-     * They do not count as never consumed. The predicate is called on the group's executor.
+     * Sets the topics that a feature consumes without consumer offsets and protects with a hold.
+     * Retention does not treat them as unread. The predicate is called on the group's executor.
      */
     public void setTrackedTopics(Predicate<String> topics) {
         trackedTopics = topics;

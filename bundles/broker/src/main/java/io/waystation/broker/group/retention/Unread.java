@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 /**
  * The unread messages in a part of the log.
  *
- * @param messages their number; a message that several consumer groups have not read counts once
- * @param backlogs by consumer group and topic, the largest first
+ * @param messages the number of unread messages; one that several consumer groups have not read
+ *     counts once
+ * @param backlogs the counts by consumer group and topic, largest first
  */
 public record Unread(long messages, List<Backlog> backlogs) {
     /** No unread messages. */
@@ -17,9 +18,9 @@ public record Unread(long messages, List<Backlog> backlogs) {
     private static final int NAMED_MAX = 5;
 
     /**
-     * What one consumer group has not read of one topic.
+     * The number of messages in one topic that one consumer group has not read.
      *
-     * @param consumerGroup empty if the topic has none
+     * @param consumerGroup empty if the topic has no consumer group
      */
     public record Backlog(String consumerGroup, String topic, long messages) {
         private String describe() {
@@ -42,7 +43,10 @@ public record Unread(long messages, List<Backlog> backlogs) {
                         .toList();
     }
 
-    /** Names the largest backlogs, for an operator; empty if there are none. */
+    /**
+     * Returns a description of the largest backlogs for an operator, or an empty string if there
+     * are none.
+     */
     public String describe() {
         String named =
                 backlogs.stream()

@@ -1,4 +1,7 @@
-/** Decides which part of a log may be deleted, and reports what that costs. */
+/**
+ * Supports log retention with trim holds, protection against clock jumps, and alarms about unread
+ * messages.
+ */
 @NullMarked
 package io.waystation.broker.group.retention;
 

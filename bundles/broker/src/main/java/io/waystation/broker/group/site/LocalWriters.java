@@ -4,15 +4,18 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.replication.Replica;
 
-/** Everything in a group that creates records of its own. Called on the group's executor. */
+/**
+ * The components of a group that create local records, as opposed to mirrored ones. Called on the
+ * group's executor.
+ */
 public interface LocalWriters {
-    /** Starts writing; the whole log is applied. */
+    /** Starts writing. The entire log is applied at this point. */
     void start(Replica replica, Term term);
 
-    /** Proposes the open batch, and returns whether nothing is in flight. */
+    /** Proposes the open batch, and returns true if no batch is in flight. */
     boolean drain();
 
-    /** Stops writing, and refuses what is in flight with this reason. */
+    /** Stops writing, and refuses the commands in flight with the given reason. */
     void stop(String reason);
 
     /** Reports that the site's role, the primary's address or the local master has changed. */

@@ -25,14 +25,15 @@ import java.util.function.Consumer;
  */
 final class MasterLog implements MasterReplica {
     /**
-     * A strategy may fsync each record: yield in between so that its heartbeats are not delayed.
+     * Maximum number of records proposed per executor task. A strategy may fsync each record, so
+     * yielding keeps its heartbeats on time.
      */
     private static final int RECORDS_PER_TASK = 8;
 
     private static final int UNCOMMITTED_RECORDS_MAX = 256;
     private static final int SUBMISSIONS_MAX = 8;
 
-    /** Well below the 3 s send timeout of RocketMQ clients. */
+    /** Maximum throttling delay of a batch, well below the 3 s send timeout of RocketMQ clients. */
     private static final long DELAY_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final Replica replica;
@@ -95,8 +96,8 @@ final class MasterLog implements MasterReplica {
     }
 
     /** Returns why this master has been unable to write, or an empty string. Thread-safe. */
-    String obstacle() {
-        return progress.obstacle(environment.clock().monotonicNs());
+    String stallReason() {
+        return progress.stallReason(environment.clock().monotonicNs());
     }
 
     /** Starts a new epoch of the lineage with the next local record. */
@@ -112,7 +113,10 @@ final class MasterLog implements MasterReplica {
         return epochId;
     }
 
-    /** A log that has a lineage proves that both sites were finalized. */
+    /**
+     * Returns whether new records carry a lineage, which requires feature level 3 at both sites. An
+     * existing lineage proves that both sites were finalized.
+     */
     private boolean hasLineage() {
         return !state.lineage().epochs().isEmpty()
                 || (environment.features().isEnabled(FeatureLevel.V3)
@@ -126,9 +130,9 @@ final class MasterLog implements MasterReplica {
 
     @Override
     public void propose(Term inTerm, BatchRecord record) {
-        String obstacle = fence.writeObstacle();
-        if (obstacle != null) {
-            throw new WaystationException(Category.RETRY, obstacle);
+        String refusal = fence.writeRefusal();
+        if (refusal != null) {
+            throw new WaystationException(Category.RETRY, refusal);
         }
         LogPoint applied = state.point();
         if (applied.bytes() + record.endPosition() - applied.position() > fence.bytesLimit()) {

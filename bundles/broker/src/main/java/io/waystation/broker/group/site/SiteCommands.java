@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 
 /** Validates a link's commands and runs them on the group's executor. Thread-safe. */
 final class SiteCommands implements SiteAuthority {
-    /** A failover skips at least this many positions: more than a lost site can write alone. */
+    /**
+     * Minimum number of positions that a failover skips. It exceeds what the lost site can write
+     * while it is isolated.
+     */
     static final long FAILOVER_GAP = 1L << 44;
 
     private final SiteGate gate;
@@ -165,7 +168,10 @@ final class SiteCommands implements SiteAuthority {
                 });
     }
 
-    /** The first mirrored record must make the fence durable, whatever the settings say later. */
+    /**
+     * Checks that the first mirrored record names the other site as primary. This makes the fence
+     * durable even if the settings change later.
+     */
     private void requireForeignEpoch(BatchRecord first) {
         SiteEntry entry = SiteEntry.in(first);
         Check.input(

@@ -19,9 +19,10 @@ import java.nio.charset.StandardCharsets;
  * int64 position, int64 fork position, int64 parent position, int8 n, n bytes primary site (UTF-8)
  * </pre>
  *
- * @param isStale whether this log has ended and waits to be replaced; the epoch is then the other
+ * @param isStale whether this log has ended and must be replaced; the epoch is then the other
  *     site's
- * @param divergence of a stale log: where the records start that only this site has; -1 if unknown
+ * @param divergence in a stale log, the position of the first record that only this site has; -1 if
+ *     unknown
  */
 public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
     static final SiteEntry NONE = starting(SiteEpoch.NONE);
@@ -85,7 +86,8 @@ public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
     }
 
     /**
-     * Returns the record that appends this entry to a log, with a hole if the epoch starts later.
+     * Returns the record that appends this entry to a log, with a position gap if the epoch starts
+     * after the end of the log.
      */
     BatchRecord toRecord(long logEnd, long timeMs, long epochId) {
         long position = isStale ? logEnd : epoch.position();

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The rules that say whether this site may serve a group, from the log, the settings and what the
- * link has reported. Changed on the group's executor; readable on any thread.
+ * Decides whether this site may serve a group, based on the log, the settings and the DR link's
+ * reports. Changed on the group's executor; readable on any thread.
  */
 public final class SiteFence {
     private final SiteState state;
@@ -83,7 +83,8 @@ public final class SiteFence {
     }
 
     /**
-     * Returns where clients reach the master at the other site; empty if unknown or not primary.
+     * Returns the client address of the master at the other site, or an empty string if it is
+     * unknown or that site is not the primary.
      */
     public String primaryAddress() {
         Peer known = peer;
@@ -99,8 +100,8 @@ public final class SiteFence {
     public @Nullable String readObstacle() {
         ReadLease lease = readLease;
         return !isMaster.getAsBoolean() && isValid(lease.epoch, lease.untilNs)
-                ? roleObstacle()
-                : writeObstacle();
+                ? roleRefusal()
+                : writeRefusal();
     }
 
     private boolean isValid(int epoch, long untilNs) {
@@ -123,7 +124,8 @@ public final class SiteFence {
     }
 
     /**
-     * Returns how far a log of this size is between the start of throttling (0) and its limit (1).
+     * Returns the degree of throttling for a log of this size, from 0 at the throttling threshold
+     * to 1 at the limit.
      */
     double throttling(long bytes) {
         SiteAuthority.Permit held = permit;
@@ -137,7 +139,7 @@ public final class SiteFence {
         readLease = new ReadLease(epoch, untilNs);
     }
 
-    private @Nullable String roleObstacle() {
+    private @Nullable String roleRefusal() {
         return switch (role()) {
             case PRIMARY, UNLINKED ->
                     isWaitingForPeer && !hasWaitedEnough()
@@ -154,10 +156,10 @@ public final class SiteFence {
     }
 
     /** Returns why the master of this site may not write, or null if it may. */
-    public @Nullable String writeObstacle() {
-        String obstacle = roleObstacle();
-        if (obstacle != null || !setup.requiresLease() || !state.epoch().isLinked()) {
-            return obstacle;
+    public @Nullable String writeRefusal() {
+        String refusal = roleRefusal();
+        if (refusal != null || !setup.requiresLease() || !state.epoch().isLinked()) {
+            return refusal;
         }
         SiteAuthority.Permit held = permit;
         return isValid(held.epoch(), held.untilNs())
@@ -196,8 +198,9 @@ public final class SiteFence {
     }
 
     /**
-     * An unlinked log needs no lease. It may be an empty disk or an old backup in the place of a
-     * linked one, whose mirror the witness has promoted since.
+     * Returns whether the startup wait for the other site is over. With a witness, it never times
+     * out for an unlinked log: such a log needs no lease, but may be an empty disk or an old backup
+     * that replaced a linked log whose mirror has since been promoted.
      */
     private boolean hasWaitedEnough() {
         return clock.monotonicNs() - waitUntilNs >= 0

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands between mastership and a group's writers: they run only while this node is master and the
- * {@link SiteFence} allows it. On a mirror they are never started, so no feature can add a local
- * record. Confined to the group's executor, except where noted.
+ * Starts and stops a group's writers, which run only while this node is master and the {@link
+ * SiteFence} allows it. On a mirror they are never started, so no feature can add a local record.
+ * Confined to the group's executor, except where noted.
  */
 public final class SiteGate {
     private static final String PAUSED =
@@ -63,12 +63,12 @@ public final class SiteGate {
         return state;
     }
 
-    /** Returns the rules. Thread-safe. */
+    /** Returns the fence that decides whether this site may read and write. Thread-safe. */
     public SiteFence fence() {
         return fence;
     }
 
-    /** Returns the commands of a link. Thread-safe. */
+    /** Returns the interface through which a DR link issues commands. Thread-safe. */
     public SiteAuthority authority() {
         return authority;
     }
@@ -87,20 +87,20 @@ public final class SiteGate {
 
     /** Returns why a standby master refuses commands. Thread-safe. */
     public String refusal() {
-        return Objects.requireNonNullElse(fence.writeObstacle(), PAUSED);
+        return Objects.requireNonNullElse(fence.writeRefusal(), PAUSED);
     }
 
     /**
-     * Returns why this node would not accept writes as master, or an empty string. Besides the
-     * rules of the sites, this covers a primary that makes no progress. Thread-safe.
+     * Returns why this node would not accept writes as master, or an empty string. Besides the site
+     * fence, this covers a primary that makes no progress. Thread-safe.
      */
     public String obstacle() {
-        return isStandby() ? refusal() : Objects.requireNonNullElse(fence.writeObstacle(), fault());
+        return isStandby() ? refusal() : Objects.requireNonNullElse(fence.writeRefusal(), fault());
     }
 
     private String fault() {
         MasterLog current = log;
-        return current == null || !state.epoch().isLinked() ? "" : current.obstacle();
+        return current == null || !state.epoch().isLinked() ? "" : current.stallReason();
     }
 
     /** Checks whether a master can write. Call it about once a second. */
@@ -111,7 +111,7 @@ public final class SiteGate {
         }
     }
 
-    /** Starts a mastership; the whole log is applied. */
+    /** Starts a mastership. The entire log must already be applied. */
     public void begin(Replica replica, Term term) {
         log = new MasterLog(replica, term, this, environment, executor, writers::fail);
         update();
@@ -136,7 +136,7 @@ public final class SiteGate {
      * acknowledgement.
      */
     public void enforce() {
-        if (isWriting && fence.writeObstacle() != null) {
+        if (isWriting && fence.writeRefusal() != null) {
             stopWriters();
         }
     }
@@ -151,7 +151,7 @@ public final class SiteGate {
                     && !isWriting
                     && pause == null
                     && current.isIdle()
-                    && fence.writeObstacle() == null) {
+                    && fence.writeRefusal() == null) {
                 startWriters(current);
             }
             current.applied();

@@ -22,10 +22,12 @@ import java.util.concurrent.atomic.AtomicReference;
  * thread.
  */
 public final class SiteState {
-    /** The body of the last {@code SITE} entry. */
+    /** State key of the body of the last {@code SITE} entry. */
     private static final byte[] ENTRY_KEY = {'S', 'e'};
 
-    /** Of the last record: int32 checksum, int64 messages, int64 bytes, as in {@link LogPoint}. */
+    /**
+     * State key of the last record's {@link LogPoint}: int32 checksum, int64 messages, int64 bytes.
+     */
     private static final byte[] POINT_KEY = {'S', 'p'};
 
     private final AtomicReference<@Nullable CompletableFuture<LogPoint>> nextRecord =

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * once a second, so a blocked executor is detected too. Any thread may read the result.
  */
 final class WriteProgress {
-    /** Longer than replacing a failed follower takes. */
+    /** Timeout in seconds, chosen to exceed the time needed to replace a failed follower. */
     static final long TIMEOUT_S = 10;
 
     private static final String BLOCKED = "its thread is blocked";
@@ -22,7 +22,9 @@ final class WriteProgress {
     }
 
     /**
-     * @param position end of the applied log
+     * Records the result of one progress check.
+     *
+     * @param position the end of the applied log
      * @param isIdle whether no record is in flight
      * @param refusal why the strategy would refuse a write; empty if it would accept one
      */
@@ -38,7 +40,7 @@ final class WriteProgress {
     }
 
     /** Returns why the master cannot write, or an empty string. */
-    String obstacle(long nowNs) {
+    String stallReason(long nowNs) {
         return nowNs - writableNs < TimeUnit.SECONDS.toNanos(TIMEOUT_S)
                 ? ""
                 : "the master has been unable to write for at least " + TIMEOUT_S + " s: " + cause;

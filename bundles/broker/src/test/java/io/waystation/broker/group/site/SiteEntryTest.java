@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 class SiteEntryTest {
-    /** Version 1 as released: never change these bytes. */
+    /** The released encoding of version 1. These bytes must never change. */
     private static final String STORED =
             "0101"
                     + "0000000000000064"

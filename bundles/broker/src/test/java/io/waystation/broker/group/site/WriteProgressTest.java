@@ -16,30 +16,30 @@ class WriteProgressTest {
     void anIdleOrAdvancingLogIsWritable() {
         progress.report(0, 100, true, "");
         progress.report(TIMEOUT_NS, 100, true, "");
-        assertEquals("", progress.obstacle(TIMEOUT_NS));
+        assertEquals("", progress.stallReason(TIMEOUT_NS));
         progress.report(2 * TIMEOUT_NS, 200, false, "");
-        assertEquals("", progress.obstacle(2 * TIMEOUT_NS));
+        assertEquals("", progress.stallReason(2 * TIMEOUT_NS));
     }
 
     @Test
     void reportsWritesThatDoNotCommitUntilOneDoes() {
         progress.report(0, 100, false, "");
         progress.report(TIMEOUT_NS - 1, 100, false, "");
-        assertEquals("", progress.obstacle(TIMEOUT_NS - 1));
-        assertTrue(progress.obstacle(TIMEOUT_NS).endsWith("do not commit"));
+        assertEquals("", progress.stallReason(TIMEOUT_NS - 1));
+        assertTrue(progress.stallReason(TIMEOUT_NS).endsWith("do not commit"));
 
         progress.report(TIMEOUT_NS, 200, false, "");
-        assertEquals("", progress.obstacle(TIMEOUT_NS));
+        assertEquals("", progress.stallReason(TIMEOUT_NS));
     }
 
     @Test
     void reportsALastingRefusalOfTheStrategy() {
         progress.report(TIMEOUT_NS, 100, true, "too few replicas");
-        assertTrue(progress.obstacle(TIMEOUT_NS).endsWith("too few replicas"));
+        assertTrue(progress.stallReason(TIMEOUT_NS).endsWith("too few replicas"));
     }
 
     @Test
     void reportsAThreadThatNoLongerRuns() {
-        assertTrue(progress.obstacle(TIMEOUT_NS).endsWith("blocked"));
+        assertTrue(progress.stallReason(TIMEOUT_NS).endsWith("blocked"));
     }
 }

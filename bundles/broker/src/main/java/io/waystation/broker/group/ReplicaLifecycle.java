@@ -24,89 +24,102 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a node takes part in its group: what it is there, from which term on, and the replica that a
- * strategy has made for it. Strategies come and go; after {@link #stop} or a failure nothing more
- * happens. For the group's executor; what it is may be asked on any thread.
+ * Manages the lifecycle of this node's replica of a group: its role, its term and the attached
+ * strategy. Strategies can be attached and detached repeatedly; {@link #stop} and a failure are
+ * final. Confined to the group's executor, except that role, term, master and in-sync set may be
+ * read on any thread.
  */
-final class Participation {
-    private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(5);
+final class ReplicaLifecycle {
+    private static final long STOP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final GroupSetup setup;
     private final WatchedLog log;
     private final NodeEnvironment environment;
     private final SerialExecutor executor;
-    private final LogEras eras;
+    private final StrategyEpochs epochs;
     private final StrategyChange change;
-    private final Duties duties;
+    private final Callbacks callbacks;
     private final GroupAlarms alarms;
 
     private volatile Role role = Role.IDLE;
     private volatile Term term = Term.NONE;
     private volatile @Nullable NodeId master;
 
-    /** Null without a strategy. */
+    /** The attached replica, or null while no strategy is attached. */
     private volatile @Nullable AttachedReplica attached;
 
-    private @Nullable Runnable stopped;
+    private @Nullable Runnable stopCallback;
     private boolean isBarred;
     private volatile boolean hasReachedController;
 
-    /** What the engine does about it; on the executor. */
-    interface Duties {
-        /** This node is master. */
-        void begin(Replica master, Term term);
+    /**
+     * The engine's reactions to lifecycle and replication events. Called on the group's executor.
+     */
+    interface Callbacks {
+        /** Starts the writers, because this node has become master. */
+        void startMastership(Replica master, Term term);
 
-        /** It takes nothing new: what is open is proposed. */
-        void wind();
+        /** Proposes the open batch, because the master accepts no new commands and is draining. */
+        void beginDrain();
 
-        /** Whether nothing is under way. */
+        /** Returns whether no batch is open or in flight. */
         boolean isIdle();
 
-        /** It is no longer master: what is under way is refused. */
-        void end(Refusal refusal);
+        /**
+         * Stops the writers and refuses the commands in flight, because this node is no longer
+         * master.
+         */
+        void endMastership(Refusal refusal);
 
-        /** It follows a master, or waits for one. */
+        /** Reports that this replica follows a master or waits for an election. */
         void follow(Term term);
 
-        /** Frames up to an index are committed: applies them. */
+        /** Applies the frames up to the given index, which are now committed. */
         void committed(long index);
 
+        /**
+         * Acknowledges, before the commit, the sends in records that end at or before the given
+         * position.
+         */
         void acknowledged(long position);
 
-        void doubt(Refusal refusal);
+        /** Fails the commands in flight, whose records may or may not be committed later. */
+        void failInFlight(Refusal refusal);
 
-        /** Up to where state and messages are complete. */
+        /** Returns the index of the last frame that is applied to the state and the store. */
         long appliedIndex();
 
-        /** This replica's data has to be replaced by a copy of another node's. */
+        /** Reports that this replica's data must be replaced by a copy from the given node. */
         void rebuild(NodeId from);
 
         /**
-         * As master, writes the last record that counts in this era.
+         * Writes the barrier, the final record of the current strategy epoch. Called only on the
+         * master.
          *
-         * @throws WaystationException ({@code RETRY}) when it cannot be written now
+         * @throws WaystationException ({@code RETRY}) if the record cannot be written now
          */
-        void endEra(ReplicationStrategy next, Completion completion);
+        void endEpoch(ReplicationStrategy next, Completion completion);
 
-        /** The group does nothing more on this node. */
+        /** Reports that the group has failed and stopped on this node. */
         void failed(WaystationException cause);
     }
 
-    Participation(
+    ReplicaLifecycle(
             GroupSetup setup,
             MessageLog log,
             NodeEnvironment environment,
             SerialExecutor executor,
-            LogEras eras,
+            StrategyEpochs epochs,
             GroupEvents events,
-            Duties duties) {
+            Callbacks callbacks) {
         this.setup = setup;
         this.log = new WatchedLog(setup.group(), log);
         this.environment = environment;
         this.executor = executor;
-        this.eras = eras;
-        this.change = new StrategyChange(setup.node(), eras, executor, events, new Changing());
-        this.duties = duties;
+        this.epochs = epochs;
+        this.change =
+                new StrategyChange(setup.node(), epochs, executor, events, new ChangeParticipant());
+        this.callbacks = callbacks;
         this.alarms = new GroupAlarms(setup.group(), environment.clock());
     }
 
@@ -126,7 +139,7 @@ final class Participation {
         return hasReachedController;
     }
 
-    /** From now on this replica does not serve as master, even if its strategy elects it. */
+    /** Prevents this replica from serving as master from now on, even if its strategy elects it. */
     void barFromMastership() {
         isBarred = true;
         if (role == Role.MASTER) {
@@ -142,42 +155,47 @@ final class Participation {
         return role == Role.MASTER;
     }
 
-    /** Whether this node takes commands that only a master takes. */
-    boolean takesCommands() {
-        return role == Role.MASTER && !change.isUnderWay();
+    /** Returns whether this node is master and no strategy change is in progress. */
+    boolean acceptsCommands() {
+        return role == Role.MASTER && !change.isInProgress();
     }
 
     boolean isStopped() {
         return role == Role.STOPPED;
     }
 
-    /** Of the mastership that this node has or follows, or the last one known. */
+    /**
+     * Returns the term of the mastership that this node holds or follows, or the last known term.
+     */
     Term term() {
         return term;
     }
 
-    /** The group's master, if it is known. */
+    /** Returns the group's master, or null if it is unknown. */
     @Nullable NodeId master() {
         return master;
     }
 
-    /** Replicas that have every committed entry, as far as this one has been told. */
+    /** Returns the replicas that have every committed entry, as last reported to this replica. */
     Set<NodeId> inSync() {
-        AttachedReplica here = attached;
-        return here == null ? Set.of() : here.inSync(isMaster());
+        AttachedReplica current = attached;
+        return current == null ? Set.of() : current.inSync(isMaster());
     }
 
-    /** As master: up to which position each replica that follows has told to hold the log. */
+    /**
+     * Returns the log position up to which each follower has confirmed replication. Meaningful only
+     * on the master.
+     */
     Map<NodeId, Long> followers() {
         return attached == null ? Map.of() : attached.followers();
     }
 
     /**
-     * Takes part by a strategy; one that was there before is left first. Does nothing where the log
-     * is another one's by now.
+     * Opens and starts a replica of the given strategy, after detaching the previous one. Does
+     * nothing if the log's current epoch belongs to a different strategy.
      */
     void attach(ReplicationStrategy next, ReplicaPorts ports) {
-        if (!eras.now().isFirst() && !eras.now().strategy().equals(next.name())) {
+        if (!epochs.current().isFirst() && !epochs.current().strategy().equals(next.name())) {
             return;
         }
         detach();
@@ -185,10 +203,12 @@ final class Participation {
             return;
         }
         StrategyMailbox mailbox =
-                new StrategyMailbox(executor, new FromStrategy(), alarms.ofStrategy());
-        DecisionWatch decisions =
-                new DecisionWatch(
-                        ports.mastership(), eras::localize, () -> executor.execute(this::obey));
+                new StrategyMailbox(executor, new StrategyEventHandler(), alarms.ofStrategy());
+        DecisionTracker decisions =
+                new DecisionTracker(
+                        ports.mastership(),
+                        epochs::localize,
+                        () -> executor.execute(this::applyDecision));
         ReplicaContext context =
                 new ReplicaContext(
                         setup.group(),
@@ -197,22 +217,22 @@ final class Participation {
                         environment,
                         executor,
                         log,
-                        setup.forcesToDevice(),
+                        setup.fsyncs(),
                         ports.with(decisions),
                         mailbox);
         try {
-            eras.cutVoid();
+            epochs.truncateVoidFrames();
             AttachedReplica opened = new AttachedReplica(next, context, decisions, mailbox);
             attached = opened;
             role = Role.SLAVE;
             opened.replica().start();
-            duties.follow(term);
+            callbacks.follow(term);
         } catch (RuntimeException e) {
             fail(asFailure(e, "strategy " + next.name() + " failed to start"));
         }
     }
 
-    /** Leaves the strategy, if there is one. */
+    /** Detaches the strategy, if one is attached. */
     void detach() {
         if (attached != null) {
             leave(
@@ -233,77 +253,90 @@ final class Participation {
         }
     }
 
-    /** Does what the controller wants of the group's strategy; harmless at any time. */
-    void obey() {
-        DecisionWatch.Orders orders = attached == null ? null : attached.decisions().orders();
-        if (orders == null) {
+    /**
+     * Starts or advances a strategy change if the controller's latest decision requires one.
+     * Idempotent, and safe to call in any role.
+     */
+    void applyDecision() {
+        DecisionTracker.DesiredConfig desired =
+                attached == null ? null : attached.decisions().desiredConfig();
+        if (desired == null) {
             return;
         }
         hasReachedController = true;
         try {
-            change.obey(orders);
+            change.applyDecision(desired);
         } catch (RuntimeException e) {
             fail(asFailure(e, "the change of strategy"));
         }
     }
 
-    /** By which messages go, as the settings of the node and the configuration document say. */
+    /**
+     * Returns the effective retention policy: the node's settings, overridden by the configuration
+     * document. Only the disk limit applies while the document is unknown.
+     */
     GroupSetup.Retention retention() {
-        AttachedReplica here = attached;
-        Map<String, String> document = here == null ? null : here.decisions().options();
-        return document == null ? setup.retention().forSpace() : setup.retention().with(document);
+        AttachedReplica current = attached;
+        Map<String, String> document = current == null ? null : current.decisions().options();
+        return document == null
+                ? setup.retention().diskLimitOnly()
+                : setup.retention().with(document);
     }
 
-    /** Takes what the strategy has told. */
-    void look() {
+    /** Processes the events that the strategy has queued, if any. */
+    void poll() {
         if (attached != null) {
-            attached.look();
+            attached.poll();
         }
     }
 
     /**
-     * Ends this life for another one with other data, if that is still wanted.
+     * Stops this replica permanently so that its data can be replaced, provided that it still needs
+     * a rebuild.
      *
-     * @return why not; null when it is over
+     * @return null on success, or the reason why the data must be kept
      */
     @Nullable String retire() {
         AttachedReplica leaving = attached;
-        if (role != Role.SLAVE || leaving == null || !leaving.hasToBeRebuilt()) {
+        if (role != Role.SLAVE || leaving == null || !leaving.needsRebuild()) {
             return "this replica can follow again";
         }
         if (inSync().contains(setup.node())) {
             return "the replica is in the in-sync set";
         }
-        if (!leaving.keepTail(term, duties.appliedIndex())) {
+        if (!leaving.quarantineTail(term, callbacks.appliedIndex())) {
             return "the quarantine has no room for this replica's unreplicated messages";
         }
         leave(Role.STOPPED, new Refusal(Reason.STOPPED, "this replica is being rebuilt"));
         return null;
     }
 
-    /** Ends it, in 5 s at most, and calls back. */
+    /**
+     * Stops the replica and then runs the callback. A master first waits up to 5 s for its writes
+     * in flight.
+     */
     void stop(Runnable whenStopped) {
-        stopped = whenStopped;
+        stopCallback = whenStopped;
         if (role == Role.MASTER) {
             role = Role.STOPPING;
-            duties.wind();
-            executor.schedule(STOP_LIMIT_NS, this::finishStop);
+            callbacks.beginDrain();
+            executor.schedule(STOP_TIMEOUT_NS, this::finishStop);
         }
         finishStopIfIdle();
     }
 
-    /** Something broke: the group stops on this node. */
+    /** Stops the group on this node after a fatal error. */
     void fail(WaystationException cause) {
         if (role != Role.STOPPED) {
             leave(Role.STOPPED, new Refusal(Reason.STOPPED, "the group has failed: " + cause));
-            duties.failed(cause);
+            callbacks.failed(cause);
             finishStop();
         }
     }
 
-    /** Why commands are refused that only a master takes. */
+    /** Returns the refusal for a command that only a master can execute. */
     Refusal notMaster() {
-        if (role == Role.MASTER && change.isUnderWay()) {
+        if (role == Role.MASTER && change.isInProgress()) {
             return StrategyChange.refusal();
         }
         return switch (role) {
@@ -315,27 +348,27 @@ final class Participation {
     }
 
     static WaystationException asFailure(RuntimeException e, String what) {
-        return e instanceof WaystationException ours && ours.category() == Category.FATAL
-                ? ours
+        return e instanceof WaystationException known && known.category() == Category.FATAL
+                ? known
                 : new WaystationException(Category.FATAL, what + ": " + e, e);
     }
 
     private void finishStopIfIdle() {
-        if (stopped != null && (role != Role.STOPPING || duties.isIdle())) {
+        if (stopCallback != null && (role != Role.STOPPING || callbacks.isIdle())) {
             finishStop();
         }
     }
 
     private void finishStop() {
-        Runnable callback = stopped;
+        Runnable callback = stopCallback;
         if (callback != null) {
-            stopped = null;
+            stopCallback = null;
             leave(Role.STOPPED, new Refusal(Reason.STOPPED, "the broker is stopping"));
             callback.run();
         }
     }
 
-    /** Ends mastership, if there was one, and the replica's life. */
+    /** Ends the mastership, if any, closes the replica and moves to the given role. */
     private void leave(Role next, Refusal refusal) {
         boolean wasMaster = role == Role.MASTER || role == Role.STOPPING;
         AttachedReplica leaving = attached;
@@ -345,7 +378,7 @@ final class Participation {
         attached = null;
         master = null;
         if (wasMaster) {
-            duties.end(refusal);
+            callbacks.endMastership(refusal);
         }
         if (leaving != null) {
             leaving.close();
@@ -353,22 +386,22 @@ final class Participation {
     }
 
     private void becomeMaster(Term newTerm) {
-        AttachedReplica ruling = attached;
-        if (ruling == null || role == Role.STOPPED || isBarred) {
+        AttachedReplica current = attached;
+        if (current == null || role == Role.STOPPED || isBarred) {
             return;
         }
         if (role == Role.MASTER) {
-            duties.end(notMaster());
+            callbacks.endMastership(notMaster());
         }
-        ruling.endRebuild();
+        current.endRebuild();
         term = newTerm;
         master = setup.node();
         role = Role.MASTER;
         change.reset();
-        if (!change.isUnderWay()) {
-            duties.begin(ruling.replica(), newTerm);
+        if (!change.isInProgress()) {
+            callbacks.startMastership(current.replica(), newTerm);
         }
-        obey();
+        applyDecision();
     }
 
     private void becomeSlave(Term newTerm, @Nullable NodeId newMaster) {
@@ -377,19 +410,19 @@ final class Participation {
         }
         if (role == Role.MASTER) {
             role = Role.SLAVE;
-            duties.end(notMaster());
+            callbacks.endMastership(notMaster());
         }
         if (role == Role.SLAVE && attached != null) {
             attached.endRebuild();
             term = newTerm;
             master = newMaster;
-            eras.follow(newTerm);
-            duties.follow(newTerm);
+            epochs.follow(newTerm);
+            callbacks.follow(newTerm);
         }
     }
 
-    /** For a change of strategy. */
-    private final class Changing implements StrategyChange.Participant {
+    /** Gives {@link StrategyChange} access to this lifecycle. */
+    private final class ChangeParticipant implements StrategyChange.Participant {
         @Override
         public @Nullable ReplicationStrategy strategy() {
             return attached == null ? null : attached.strategy();
@@ -401,40 +434,40 @@ final class Participation {
         }
 
         @Override
-        public void endEra(ReplicationStrategy next, Completion completion) {
-            duties.endEra(next, completion);
+        public void endEpoch(ReplicationStrategy next, Completion completion) {
+            callbacks.endEpoch(next, completion);
         }
 
         @Override
-        public void askForNextEra() {
-            AttachedReplica ruling = attached;
-            if (ruling != null) {
-                Set<NodeId> holders = ruling.holders(eras.end().index());
-                ruling.decisions().changeStrategy(eras.next(term, holders));
+        public void requestNextEpoch() {
+            AttachedReplica current = attached;
+            if (current != null) {
+                Set<NodeId> holders = current.holders(epochs.end().index());
+                current.decisions().changeStrategy(epochs.nextEpochRequest(term, holders));
             }
         }
 
         @Override
-        public void obey() {
-            Participation.this.obey();
+        public void applyDecision() {
+            ReplicaLifecycle.this.applyDecision();
         }
 
         @Override
         public void leave(Refusal refusal) {
-            Participation.this.leave(Role.IDLE, refusal);
+            ReplicaLifecycle.this.leave(Role.IDLE, refusal);
         }
 
         @Override
         public long appliedIndex() {
-            return duties.appliedIndex();
+            return callbacks.appliedIndex();
         }
     }
 
-    /** What the strategy tells, on the executor. */
-    private final class FromStrategy implements StrategyMailbox.Receiver {
+    /** Handles the strategy's events on the group's executor. */
+    private final class StrategyEventHandler implements StrategyMailbox.Receiver {
         @Override
         public void committed(long index) {
-            duties.committed(index);
+            callbacks.committed(index);
             finishStopIfIdle();
         }
 
@@ -450,20 +483,20 @@ final class Participation {
 
         @Override
         public void acknowledged(long position) {
-            duties.acknowledged(position);
+            callbacks.acknowledged(position);
         }
 
         @Override
-        public void doubt(String why) {
-            duties.doubt(new Refusal(Reason.IN_DOUBT, why));
+        public void inDoubt(String reason) {
+            callbacks.failInFlight(new Refusal(Reason.IN_DOUBT, reason));
         }
 
         @Override
         public void rebuild(NodeId from) {
             if (role == Role.SLAVE
                     && attached != null
-                    && attached.beginRebuild(term, duties.appliedIndex())) {
-                duties.rebuild(from);
+                    && attached.beginRebuild(term, callbacks.appliedIndex())) {
+                callbacks.rebuild(from);
             }
         }
 

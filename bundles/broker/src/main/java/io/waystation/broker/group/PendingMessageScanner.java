@@ -12,32 +12,32 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
- * Looks through the messages that wait for their time or for the end of their transaction, as far
- * as the store has them. For one thread, which may wait for the disk.
+ * Scans the applied scheduled and half messages in a store. Not thread-safe; may block on disk
+ * reads.
  */
-final class WaitingMessages {
-    private static final int LOOKED_AT_MAX = 100_000;
+final class PendingMessageScanner {
+    private static final int SCANNED_MAX = 100_000;
 
     private final GroupStore store;
     private final String topic;
-    private int lookedAt;
+    private int scanned;
     private long found;
 
-    private WaitingMessages(GroupStore store, String topic) {
+    private PendingMessageScanner(GroupStore store, String topic) {
         this.store = store;
         this.topic = topic;
     }
 
     /**
-     * How many are for a topic.
+     * Counts the pending messages for a topic.
      *
-     * @return -1 when there are too many to look at
+     * @return the count, or -1 if the store has too many pending messages to scan
      */
     static long count(GroupStore store, String topic) {
-        WaitingMessages all = new WaitingMessages(store, topic);
+        PendingMessageScanner scanner = new PendingMessageScanner(store, topic);
         byte[] prefix = {StateKeys.RETAINED, 0};
-        store.state().scan(prefix, prefix, all::look);
-        return all.lookedAt > LOOKED_AT_MAX ? -1 : all.found;
+        store.state().scan(prefix, prefix, scanner::visit);
+        return scanner.scanned > SCANNED_MAX ? -1 : scanner.found;
     }
 
     /** Returns the first half message that matches, among the first 100,000, or null. */
@@ -50,7 +50,7 @@ final class WaitingMessages {
                         prefix,
                         (key, value) ->
                                 positions.add(StateKeys.due(key).position())
-                                        && positions.size() < LOOKED_AT_MAX);
+                                        && positions.size() < SCANNED_MAX);
         for (long position : positions) {
             PendingMessage half = message(store, StateKeys.HALF, position);
             if (half != null && matches.test(half.message())) {
@@ -60,22 +60,22 @@ final class WaitingMessages {
         return null;
     }
 
-    private boolean look(byte[] key, byte[] value) {
+    private boolean visit(byte[] key, byte[] value) {
         PendingMessage message = message(store, value[0], StateKeys.number(key, 2));
         if (message != null && message.content().topic().equals(topic)) {
             found++;
         }
-        lookedAt++;
-        return lookedAt <= LOOKED_AT_MAX;
+        scanned++;
+        return scanned <= SCANNED_MAX;
     }
 
-    /** Null when it was delivered meanwhile. */
-    private static @Nullable PendingMessage message(GroupStore store, byte letter, long position) {
+    /** Reads the pending message at a position, or returns null if it is no longer available. */
+    private static @Nullable PendingMessage message(GroupStore store, byte type, long position) {
         byte[] copy = store.state().get(StateKeys.retained(true, position));
         if (copy != null) {
             return copy.length == 0 ? null : new PendingMessage(ByteBuffer.wrap(copy));
         }
-        int kind = letter == StateKeys.HALF ? EntryKind.HALF : EntryKind.TIMER;
+        int kind = type == StateKeys.HALF ? EntryKind.HALF : EntryKind.TIMER;
         AtomicReference<PendingMessage> read = new AtomicReference<>();
         boolean unused =
                 store.finder()

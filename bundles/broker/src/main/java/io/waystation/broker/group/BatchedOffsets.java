@@ -12,32 +12,32 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Consumer offsets that changed while a batch is open: each goes into the batch once, with its last
- * value. For the executor.
+ * Collects the consumer offsets that change while a batch is open. Each is written to the batch
+ * once, with its latest value. Confined to the group's executor.
  */
-final class OpenOffsets {
+final class BatchedOffsets {
     private static final int PAIR_LENGTH = 2 * Long.BYTES;
 
-    /** Consumer group to queue to offset. */
+    /** The changed offsets, by consumer group and queue identifier. */
     private final Map<String, Map<Long, Long>> changed = new LinkedHashMap<>();
 
     private int length;
 
     void put(String group, long queue, long offset) {
-        Map<Long, Long> ofGroup = changed.get(group);
-        if (ofGroup == null) {
-            ofGroup = new HashMap<>();
-            changed.put(group, ofGroup);
+        Map<Long, Long> groupOffsets = changed.get(group);
+        if (groupOffsets == null) {
+            groupOffsets = new HashMap<>();
+            changed.put(group, groupOffsets);
             length += EntryCodec.textLength(group) + Integer.BYTES;
         }
-        if (ofGroup.put(queue, offset) == null) {
+        if (groupOffsets.put(queue, offset) == null) {
             length += PAIR_LENGTH;
         }
     }
 
     @Nullable Long get(String group, long queue) {
-        Map<Long, Long> ofGroup = changed.get(group);
-        return ofGroup == null ? null : ofGroup.get(queue);
+        Map<Long, Long> groupOffsets = changed.get(group);
+        return groupOffsets == null ? null : groupOffsets.get(queue);
     }
 
     Set<String> groups() {
@@ -48,12 +48,12 @@ final class OpenOffsets {
         return changed.getOrDefault(group, Map.of()).keySet();
     }
 
-    /** Bytes of the entry so far. */
+    /** Returns the current length of the entry body in bytes. */
     int length() {
         return length;
     }
 
-    /** Writes one entry with all of them, if there are any, and forgets them. */
+    /** Writes all collected offsets as one entry, if there are any, and clears them. */
     void write(BatchBuilder batch, Overlay overlay) {
         if (changed.isEmpty()) {
             return;
@@ -61,10 +61,10 @@ final class OpenOffsets {
         long position = batch.nextPosition();
         ByteBuffer out = batch.beginEntry(EntryKind.CONSUMER_OFFSETS, EntryCodec.VERSION, length);
         changed.forEach(
-                (group, ofGroup) -> {
+                (group, groupOffsets) -> {
                     EntryCodec.putText(out, group);
-                    out.putInt(ofGroup.size());
-                    ofGroup.forEach(
+                    out.putInt(groupOffsets.size());
+                    groupOffsets.forEach(
                             (queue, offset) -> {
                                 out.putLong(queue).putLong(offset);
                                 overlay.putOffset(new QueueKey(group, queue), offset, position);

@@ -4,13 +4,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 
-/** A topic that is being written to, with what each send needs at hand. For the executor. */
-final class OpenTopic {
+/**
+ * A topic that is being written to. Caches the encoded name and the queue cursors that each send
+ * needs. Confined to the group's executor.
+ */
+final class WritableTopic {
     private final TopicSettings settings;
     private final byte[] nameBytes;
     private final @Nullable QueueCursor[] queues;
 
-    OpenTopic(TopicSettings settings) {
+    WritableTopic(TopicSettings settings) {
         this.settings = settings;
         this.nameBytes = settings.name().getBytes(StandardCharsets.UTF_8);
         this.queues = new QueueCursor[Math.max(settings.writeQueues(), settings.readQueues())];

@@ -15,19 +15,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Routes changes of mastership through the {@link SiteGate}. Confined to the group's executor. */
-final class SiteDuties implements Participation.Duties {
-    private final Participation.Duties engine;
+final class SiteGatedCallbacks implements ReplicaLifecycle.Callbacks {
+    private final ReplicaLifecycle.Callbacks engine;
     private final SiteGate gate;
 
-    /** What the gate needs from the engine besides its duties. */
+    /** The engine's dependencies that the gate needs in addition to the lifecycle callbacks. */
     record Parts(
             GroupState state,
             BooleanSupplier isDiskFull,
             GroupEvents events,
             Consumer<WaystationException> failure) {}
 
-    SiteDuties(
-            Participation.Duties engine,
+    SiteGatedCallbacks(
+            ReplicaLifecycle.Callbacks engine,
             Parts parts,
             SiteState state,
             NodeEnvironment environment,
@@ -41,14 +41,14 @@ final class SiteDuties implements Participation.Duties {
     }
 
     @Override
-    public void begin(Replica master, Term term) {
+    public void startMastership(Replica master, Term term) {
         gate.begin(master, term);
     }
 
     @Override
-    public void end(Refusal refusal) {
+    public void endMastership(Refusal refusal) {
         gate.end();
-        engine.end(refusal);
+        engine.endMastership(refusal);
     }
 
     @Override
@@ -65,8 +65,8 @@ final class SiteDuties implements Participation.Duties {
     }
 
     @Override
-    public void wind() {
-        engine.wind();
+    public void beginDrain() {
+        engine.beginDrain();
     }
 
     @Override
@@ -80,8 +80,8 @@ final class SiteDuties implements Participation.Duties {
     }
 
     @Override
-    public void doubt(Refusal refusal) {
-        engine.doubt(refusal);
+    public void failInFlight(Refusal refusal) {
+        engine.failInFlight(refusal);
     }
 
     @Override
@@ -95,8 +95,8 @@ final class SiteDuties implements Participation.Duties {
     }
 
     @Override
-    public void endEra(ReplicationStrategy next, Completion completion) {
-        engine.endEra(next, completion);
+    public void endEpoch(ReplicationStrategy next, Completion completion) {
+        engine.endEpoch(next, completion);
     }
 
     @Override
@@ -104,21 +104,21 @@ final class SiteDuties implements Participation.Duties {
         engine.failed(cause);
     }
 
-    private record Writers(Participation.Duties engine, Parts parts) implements LocalWriters {
+    private record Writers(ReplicaLifecycle.Callbacks engine, Parts parts) implements LocalWriters {
         @Override
         public void start(Replica replica, Term term) {
-            engine.begin(replica, term);
+            engine.startMastership(replica, term);
         }
 
         @Override
         public boolean drain() {
-            engine.wind();
+            engine.beginDrain();
             return engine.isIdle();
         }
 
         @Override
         public void stop(String reason) {
-            engine.end(new Refusal(Refusal.Reason.NOT_MASTER, reason));
+            engine.endMastership(new Refusal(Refusal.Reason.NOT_MASTER, reason));
         }
 
         @Override

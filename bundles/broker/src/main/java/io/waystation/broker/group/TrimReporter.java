@@ -14,39 +14,42 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells what retention has let go, so that nobody misses messages without a word: at once when a
- * rule begins to, and then what it was in an hour. For the executor.
+ * Reports what retention has deleted, so that messages never disappear unnoticed. A trim with a new
+ * cause is reported immediately; further trims are summarized once an hour. Confined to the group's
+ * executor.
  */
-final class TrimReport {
-    private static final long PAUSE_NS = TimeUnit.HOURS.toNanos(1);
+final class TrimReporter {
+    private static final long REPORT_INTERVAL_NS = TimeUnit.HOURS.toNanos(1);
 
     private final GroupEvents events;
     private final GroupStore store;
     private final NodeClock clock;
     private final Set<Cause> causes = EnumSet.noneOf(Cause.class);
-    private final Set<Cause> toldCauses = EnumSet.noneOf(Cause.class);
+    private final Set<Cause> reportedCauses = EnumSet.noneOf(Cause.class);
     private long bytes;
-    private long toldNs;
+    private long reportedNs;
 
-    TrimReport(GroupEvents events, GroupStore store, NodeClock clock) {
+    TrimReporter(GroupEvents events, GroupStore store, NodeClock clock) {
         this.events = events;
         this.store = store;
         this.clock = clock;
     }
 
-    /** Returns what reports a trim once it is committed. */
-    Runnable of(long from, long to, Cause cause) {
+    /** Returns a task that reports a trim, to be run once the trim is committed. */
+    Runnable reportTask(long from, long to, Cause cause) {
         if (!mayHaveMessages(from, to)) {
             return () -> {};
         }
         return () -> {
             bytes += to - from;
             causes.add(cause);
-            look();
+            reportIfDue();
         };
     }
 
-    /** Whether a part of the log may have messages, not only what was noted beside them. */
+    /**
+     * Returns whether a range of the log may contain messages, rather than only metadata entries.
+     */
     private boolean mayHaveMessages(long from, long to) {
         MessageLog log = store.log();
         long index = log.indexOf(from);
@@ -65,17 +68,20 @@ final class TrimReport {
         return index <= log.bounds().lastIndex();
     }
 
-    /** Tells what has waited for long enough. */
-    void look() {
+    /**
+     * Reports the accumulated trims if they have a new cause or the report interval has elapsed.
+     */
+    void reportIfDue() {
         long now = clock.monotonicNs();
-        boolean isNews = !toldCauses.containsAll(causes) || now - toldNs >= PAUSE_NS;
-        if (causes.isEmpty() || !isNews) {
+        boolean isDue =
+                !reportedCauses.containsAll(causes) || now - reportedNs >= REPORT_INTERVAL_NS;
+        if (causes.isEmpty() || !isDue) {
             return;
         }
         events.onTrimmed(new Trimmed(bytes, store.finder().earliestStoreTimeMs(), causes));
-        toldNs = now;
-        toldCauses.clear();
-        toldCauses.addAll(causes);
+        reportedNs = now;
+        reportedCauses.clear();
+        reportedCauses.addAll(causes);
         causes.clear();
         bytes = 0;
     }

@@ -21,54 +21,63 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Which strategy writes this replica's log, and where the one before has ended. For the executor;
- * which era it is may be asked on any thread.
+ * Tracks the strategy epoch of this replica's log: the strategy that writes the log, and the
+ * position at which the previous strategy ended. Confined to the group's executor, except that
+ * {@link #current} is thread-safe.
  */
-final class LogEras {
+final class StrategyEpochs {
     private final MessageLog log;
     private final GroupState state;
     private final SiteFence site;
-    private volatile ReplicaEra now;
+    private volatile ReplicaEra current;
     private int masterPromotion;
 
     /** The position of the last barrier that was found to be older than a restore. */
     private long restoredBarrier = -1;
 
-    LogEras(MessageLog log, GroupState state, SiteFence site) {
+    StrategyEpochs(MessageLog log, GroupState state, SiteFence site) {
         this.site = site;
         this.log = log;
         this.state = state;
-        this.now = ReplicaEra.of(log.meta());
+        this.current = ReplicaEra.of(log.meta());
     }
 
-    ReplicaEra now() {
-        return now;
+    ReplicaEra current() {
+        return current;
     }
 
-    /** Whether the last record that counts is applied: what follows in this era is void. */
-    boolean isOver() {
-        StrategyEnd end = state.strategyEnd();
-        // A barrier that the other site wrote ends nothing here.
+    /**
+     * Returns whether the barrier of the current epoch is applied. Any later records of this epoch
+     * are void.
+     */
+    boolean hasEnded() {
+        StrategyBarrier end = state.barrier();
+        // A barrier written by the other site does not end this site's epoch.
         return end != null
-                && end.era().equals(now.since())
+                && end.epoch().equals(current.since())
                 && site.hasWritten(end.position())
                 && !precedesRestore(end);
     }
 
-    /** Notes the master's term, which a replica that is still catching up lacks in its log. */
+    /**
+     * Records the master's term, which may not be in the log yet while this replica is catching up.
+     */
     void follow(Term term) {
         masterPromotion = term.promotion();
     }
 
-    /** Returns a decision as this site's strategy must see it. Thread-safe. */
+    /**
+     * Returns the decision with its position limits adjusted for this site's strategy. Thread-safe.
+     */
     GroupDecision localize(GroupDecision decision) {
         return decision.withReach(site.localize(decision.reach()));
     }
 
     /**
-     * A restored group starts in the first era again, so the old cluster's barriers end nothing.
+     * Returns whether a barrier was written before a restore. A restored group restarts in the
+     * first epoch, so the old cluster's barriers must not end it.
      */
-    private boolean precedesRestore(StrategyEnd end) {
+    private boolean precedesRestore(StrategyBarrier end) {
         if (end.position() != restoredBarrier) {
             int promotion = Math.max(masterPromotion, log.bounds().lastTerm().promotion());
             long index = log.indexOf(end.position());
@@ -80,35 +89,41 @@ final class LogEras {
         return end.position() == restoredBarrier;
     }
 
-    /** Writes the last entry of this era into the open batch. */
-    void writeEnd(BatchPipeline pipeline, ReplicationStrategy next) {
+    /** Writes the barrier, the final entry of this epoch, into the open batch. */
+    void writeBarrier(BatchPipeline pipeline, ReplicationStrategy next) {
         int length = EntryCodec.SETTINGS_LENGTH_MAX + 3 * next.name().length();
         BatchBuilder batch = pipeline.open(length);
         ByteBuffer body = batch.beginEntry(EntryKind.STRATEGY, EntryCodec.VERSION, length);
-        EntryCodec.putStrategyEnd(body, now.since(), next.name(), next.isSelfElected());
+        EntryCodec.putBarrier(body, current.since(), next.name(), next.isSelfElected());
         batch.endEntry();
     }
 
-    /** The last frame that counts; only when the era {@linkplain #isOver is over}. */
+    /**
+     * Returns the last valid frame of this epoch. Call it only after the epoch {@linkplain
+     * #hasEnded has ended}.
+     */
     LogEnd end() {
-        StrategyEnd end = Objects.requireNonNull(state.strategyEnd());
+        StrategyBarrier end = Objects.requireNonNull(state.barrier());
         LogFrame frame = Objects.requireNonNull(log.read(log.indexOf(end.position())));
         long position = BatchRecord.of(frame.payload()).endPosition();
         return new LogEnd(frame.index(), frame.term(), position);
     }
 
     /**
-     * What the controller is asked for when the era is over.
+     * Builds the request to the controller for the next epoch. Call it only after this epoch has
+     * ended.
      *
-     * @param term of the mastership that asks
-     * @param holders replicas that have the log up to its end
+     * @param term the term of the requesting master
+     * @param holders the replicas that have the log up to the barrier
      */
-    NextEra next(Term term, Set<NodeId> holders) {
-        StrategyEnd end = Objects.requireNonNull(state.strategyEnd());
-        return new NextEra(now.since(), term, end(), holders, end.next(), end.isSelfElected());
+    NextEra nextEpochRequest(Term term, Set<NodeId> holders) {
+        StrategyBarrier end = Objects.requireNonNull(state.barrier());
+        return new NextEra(current.since(), term, end(), holders, end.next(), end.isSelfElected());
     }
 
-    /** Begins another era; durable on return. No strategy is there. */
+    /**
+     * Enters a new epoch, which is durable when this method returns. No strategy may be attached.
+     */
     void enter(Era next, boolean isFounder, long appliedIndex) {
         ReplicaEra entered =
                 new ReplicaEra(
@@ -119,18 +134,21 @@ final class LogEras {
                         isFounder,
                         appliedIndex);
         entered.keep(log.meta());
-        now = entered;
+        current = entered;
     }
 
-    /** Cuts off what the strategy before has left behind its end; before a strategy starts. */
-    void cutVoid() {
-        LogEnd start = now.start();
+    /**
+     * Truncates the void frames that the previous strategy wrote after its barrier. Call it before
+     * starting a strategy.
+     */
+    void truncateVoidFrames() {
+        LogEnd start = current.start();
         LogFrame last = log.read(start.index());
-        LogFrame behind = log.read(start.index() + 1);
+        LogFrame following = log.read(start.index() + 1);
         if (last != null
                 && last.term().equals(start.term())
-                && behind != null
-                && behind.term().compareTo(now.since()) <= 0) {
+                && following != null
+                && following.term().compareTo(current.since()) <= 0) {
             log.truncateSuffix(start.index());
         }
     }

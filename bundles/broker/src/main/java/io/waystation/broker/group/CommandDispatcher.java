@@ -3,12 +3,13 @@ package io.waystation.broker.group;
 import java.util.function.Consumer;
 
 /** Runs commands on the group's executor while this node is master. Thread-safe. */
-interface Posts {
+interface CommandDispatcher {
 
     /**
-     * Runs a command, or refuses it: at once or when it is its turn.
+     * Queues a command for execution. The command may be refused immediately or when it is
+     * dequeued.
      *
-     * @param refused called too when the command throws
+     * @param refused called if the command is refused or throws
      */
     void post(Runnable command, Consumer<Refusal> refused);
 }

@@ -20,60 +20,71 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A way to the controller that remembers what was decided last, to show it, and what strategy is
- * wanted. Thread-safe.
+ * A {@link Mastership} decorator that records the controller's latest decision, for status
+ * reporting, and the desired strategy and options of the group. Thread-safe.
  */
-final class DecisionWatch implements Mastership {
+final class DecisionTracker implements Mastership {
     private final Mastership controller;
-    private final UnaryOperator<GroupDecision> forStrategy;
-    private final Runnable whenOrdered;
+    private final UnaryOperator<GroupDecision> localizer;
+    private final Runnable onConfigChange;
     private volatile @Nullable GroupDecision latest;
-    private volatile @Nullable Orders orders;
-    private volatile boolean isAsked;
+    private volatile @Nullable DesiredConfig desiredConfig;
+    private volatile boolean usesController;
     private volatile @Nullable SelfElectedReplica selfElected;
     private volatile List<NodeId> desiredMembers = List.of();
 
     /**
-     * What is wanted of the group.
+     * The group's desired configuration, as received from the controller.
      *
-     * @param options as in {@link GroupDecision}
-     * @param era that the group is in
+     * @param options the group options, as in {@link GroupDecision}
+     * @param era the group's current strategy epoch
      */
-    record Orders(Map<String, String> options, Era era) {
-        /** Empty: the one of the node's settings. */
+    record DesiredConfig(Map<String, String> options, Era era) {
+        /**
+         * Returns the name of the desired strategy, or an empty string for the default from the
+         * node's settings.
+         */
         String strategy() {
             return options.getOrDefault(GroupOptions.STRATEGY, "");
         }
     }
 
     /**
-     * @param whenOrdered called when there are other {@link #orders}
+     * Creates a decorator for a controller connection.
+     *
+     * @param onConfigChange called whenever {@link #desiredConfig} changes
      */
-    DecisionWatch(
-            Mastership controller, UnaryOperator<GroupDecision> forStrategy, Runnable whenOrdered) {
-        this.forStrategy = forStrategy;
+    DecisionTracker(
+            Mastership controller,
+            UnaryOperator<GroupDecision> localizer,
+            Runnable onConfigChange) {
+        this.localizer = localizer;
         this.controller = controller;
-        this.whenOrdered = whenOrdered;
+        this.onConfigChange = onConfigChange;
     }
 
-    /** Null before the first. */
-    @Nullable Orders orders() {
-        return orders;
+    /** Returns the desired configuration, or null if the controller has not sent one yet. */
+    @Nullable DesiredConfig desiredConfig() {
+        return desiredConfig;
     }
 
     /**
-     * What the configuration document says of the group, by name; null while the controller has
-     * been asked and has not answered.
+     * Returns the group's options in the configuration document, by name. Returns null while the
+     * controller's first response is outstanding, and an empty map if the replica uses no
+     * controller.
      */
     @Nullable Map<String, String> options() {
-        Orders now = orders;
-        if (now != null) {
-            return now.options();
+        DesiredConfig current = desiredConfig;
+        if (current != null) {
+            return current.options();
         }
-        return isAsked ? null : Map.of();
+        return usesController ? null : Map.of();
     }
 
-    /** The desired members of a self-electing group; empty while they are unknown. */
+    /**
+     * Returns the desired members of a self-electing group, or an empty list while they are
+     * unknown.
+     */
     List<NodeId> desiredMembers() {
         return desiredMembers;
     }
@@ -86,35 +97,35 @@ final class DecisionWatch implements Mastership {
         }
     }
 
-    private void order(Map<String, String> options, Era era) {
-        Orders now = new Orders(options, era);
-        if (!now.equals(orders)) {
-            orders = now;
-            whenOrdered.run();
+    private void updateDesiredConfig(Map<String, String> options, Era era) {
+        DesiredConfig current = new DesiredConfig(options, era);
+        if (!current.equals(desiredConfig)) {
+            desiredConfig = current;
+            onConfigChange.run();
         }
     }
 
-    /** Null before the first. */
+    /** Returns the controller's latest decision, or null if none has arrived yet. */
     @Nullable GroupDecision latest() {
         return latest;
     }
 
     @Override
     public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-        isAsked = controller != Mastership.NONE;
+        usesController = controller != Mastership.NONE;
         controller.join(
                 end,
                 decision -> {
                     latest = decision;
-                    decisions.accept(forStrategy.apply(decision));
-                    order(decision.options(), decision.era());
+                    decisions.accept(localizer.apply(decision));
+                    updateDesiredConfig(decision.options(), decision.era());
                 });
     }
 
     @Override
     public void takeOrders(SelfElectedReplica replica) {
         selfElected = replica;
-        isAsked = controller != Mastership.NONE;
+        usesController = controller != Mastership.NONE;
         controller.takeOrders(
                 new SelfElectedReplica() {
                     @Override
@@ -123,10 +134,10 @@ final class DecisionWatch implements Mastership {
                     }
 
                     @Override
-                    public void want(GroupWish wish) {
-                        desiredMembers = wish.members();
-                        replica.want(wish);
-                        order(wish.options(), wish.era());
+                    public void want(GroupWish desired) {
+                        desiredMembers = desired.members();
+                        replica.want(desired);
+                        updateDesiredConfig(desired.options(), desired.era());
                     }
 
                     @Override
