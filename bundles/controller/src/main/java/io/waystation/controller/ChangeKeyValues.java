@@ -5,21 +5,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Changes some of what the consoles of a cluster share.
+ * A command that updates entries of the key-value store that the cluster's consoles share.
  *
- * @param request random; tells whose change it became
- * @param expectedRevision of the {@link KeyValues} that were looked at; with another one it comes
- *     to nothing
- * @param changes by key; an empty text takes the value away
+ * @param requestId a random id by which the sender recognizes its own change
+ * @param expectedRevision the {@link KeyValues} revision that the sender read; at any other
+ *     revision the command has no effect
+ * @param changes the new values by key; an empty string deletes the entry
  */
-public record ChangeKeyValues(long request, long expectedRevision, Map<String, String> changes)
+public record ChangeKeyValues(long requestId, long expectedRevision, Map<String, String> changes)
         implements ControllerCommand {
 
     public ChangeKeyValues {
         changes = Collections.unmodifiableMap(new TreeMap<>(changes));
     }
 
-    /** Without the values: they are nobody's business in a log. */
+    /** Omits the values, which may be secrets and must not be logged. */
     @Override
     public String toString() {
         return "ChangeKeyValues[expectedRevision=%d, keys=%s]"

@@ -1,10 +1,11 @@
 package io.waystation.controller;
 
 /**
- * Changes the topology and, in the same step, the affected groups and configuration values.
- * Requires feature level 2.
+ * A command that changes the topology and, atomically, the affected groups and configuration
+ * values. Requires feature level 2.
  *
- * @param expectedRevision of the topology; the command has no effect on another one
+ * @param expectedRevision the topology revision that the sender read; at any other revision the
+ *     command has no effect
  * @param author recorded if the configuration document changes
  * @param timeMs recorded with the author, in milliseconds since the epoch
  */

@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes one voter more or less. What voters have agreed to before is void, as by {@link
- * GroupCommand.Reaffirm}. Whoever asks for it has heard from a majority of the present set that
- * they have known it for longer than a promise lasts: no lease counts by an earlier one any more.
+ * A command that adds or removes one voter. Like {@link GroupCommand.Reaffirm}, it invalidates all
+ * pending agreements to elections.
  *
- * @param expectedVersion of the set that these follow
- * @param members as in {@link VoterSet}
+ * <p>Before proposing it, the leader must have confirmed that a majority of the current voters has
+ * known the current set for longer than a lease promise lasts, so that no lease still depends on an
+ * earlier set.
+ *
+ * @param expectedVersion the version of the voter set to replace
+ * @param members the new voters, as in {@link VoterSet}
  */
 public record ChangeVoters(long expectedVersion, Map<NodeId, Integer> members)
         implements ControllerCommand {

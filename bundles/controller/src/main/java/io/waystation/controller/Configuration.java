@@ -17,83 +17,90 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The configuration document: what is wanted of the cluster, as sorted keys with a value each; and
- * the revisions that it came by. Immutable. {@link ConfigurationCatalogue} tells which keys there
- * are; the rules here do not look at them.
+ * The configuration document: the cluster's desired configuration as sorted key-value pairs, with
+ * its revision history. Immutable. {@link ConfigurationCatalogue} defines the valid keys; this
+ * class does not validate them.
  *
- * @param values what is not named is as each node's own settings say
- * @param history oldest first, without gaps up to the present revision; the first ones are
- *     forgotten
+ * @param values the configured values; for an absent key, each node uses its own settings
+ * @param history consecutive revisions up to the current one, oldest first; old revisions are
+ *     discarded
  */
 public record Configuration(Map<String, String> values, List<Revision> history) {
-    /** Before the first revision. */
+    /** The document before the first revision. */
     public static final Configuration EMPTY = new Configuration(Map.of(), List.of());
 
-    /** How many revisions are kept. */
+    /** The maximum number of revisions in the history. */
     public static final int REVISIONS_MAX = 100;
 
-    /** How many changed values all of them have together, the last one aside. */
+    /** The maximum total number of changed values in the history, excluding the latest revision. */
     public static final int CHANGES_MAX = 2_000;
 
     static final int VALUES_MAX = 1_000;
     static final int TEXT_CHARS_MAX = 200;
 
-    /** Option of a group: names of the nodes that shall have a replica, between {@code +}. */
+    /** The group option that lists the nodes that should host a replica, separated by {@code +}. */
     public static final String MEMBERS = "members";
 
-    /** Option of every group: names of nodes that are drained, between {@code +}. */
+    /** The option, passed to every group, that lists the drained nodes, separated by {@code +}. */
     public static final String DRAINED = "drained";
 
-    /** The key of the nodes that shall vote about masters, between {@code +}. */
+    /** The key that lists the nodes that should be controller voters, separated by {@code +}. */
     public static final String VOTERS = "controller.voters";
 
-    /** Instead of networks: no address belongs to the zone. */
+    /** The value of a zone's networks key if no address belongs to the zone. */
     public static final String NO_NETWORKS = "none";
 
     private static final String GROUP = "group.";
     private static final String ZONE = "zone.";
     private static final String NETWORKS = ".networks";
     private static final String NODE = "node.";
-    private static final String BETWEEN = "+";
+    private static final String SEPARATOR = "+";
 
     public Configuration {
         values = Collections.unmodifiableMap(new TreeMap<>(values));
         history = List.copyOf(history);
     }
 
-    /** The document after a command; unchanged unless it was confirmed. */
+    /**
+     * The verdict on a command and the resulting document, which is unchanged unless the command
+     * was confirmed.
+     */
     record Result(Verdict verdict, Configuration configuration) {}
 
-    /** Number of the present revision; 0 before the first. */
+    /** Returns the current revision number, or 0 before the first revision. */
     public long revision() {
         return history.isEmpty() ? 0 : history.getLast().number();
     }
 
-    /** The revisions after one, oldest first, as far as they are kept. */
+    /** Returns the retained revisions after the given one, oldest first. */
     public List<Revision> since(long revision) {
         return history.stream().filter(each -> each.number() > revision).toList();
     }
 
-    /** What the values were at a revision; empty when it is not known any more, or not yet. */
+    /**
+     * Returns the values at a revision, or empty if that revision is no longer retained or does not
+     * exist yet.
+     */
     public Optional<Map<String, String>> valuesAt(long revision) {
-        boolean isOld =
+        boolean isRetained =
                 !history.isEmpty()
                         && revision >= history.getFirst().number() - 1
                         && revision < revision();
-        if (!isOld && revision != revision()) {
+        if (!isRetained && revision != revision()) {
             return Optional.empty();
         }
-        Map<String, String> then = new TreeMap<>(values);
+        Map<String, String> pastValues = new TreeMap<>(values);
         for (Revision later : since(revision).reversed()) {
             later.changes()
-                    .forEach((key, change) -> then.compute(key, (same, now) -> change.before()));
+                    .forEach(
+                            (key, change) ->
+                                    pastValues.compute(key, (sameKey, value) -> change.before()));
         }
-        return Optional.of(then);
+        return Optional.of(pastValues);
     }
 
     /**
-     * What the document says of a group, by the names of its options; {@link #DRAINED} among them
-     * while a node is.
+     * Returns a group's options by name. They include {@link #DRAINED} while any node is drained.
      */
     public Map<String, String> ofGroup(GroupName group) {
         String prefix = GROUP + group + ".";
@@ -111,19 +118,19 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
                                 key ->
                                         key.substring(
                                                 NODE.length(), key.length() - DRAINED.length() - 1))
-                        .collect(Collectors.joining(BETWEEN));
+                        .collect(Collectors.joining(SEPARATOR));
         if (!drained.isEmpty()) {
             options.put(DRAINED, drained);
         }
         return options;
     }
 
-    /** The nodes that shall vote; none where the document does not say. */
+    /** Returns the desired voters, or an empty list if the document does not set them. */
     public List<NodeId> voters() {
         return nodes(values, VOTERS);
     }
 
-    /** The nodes that an option of a group names; none where it is not set. */
+    /** Returns the nodes that an option lists, or an empty list if the option is not set. */
     public static List<NodeId> nodes(Map<String, String> options, String option) {
         String names = options.getOrDefault(option, "");
         return names.isEmpty()
@@ -131,16 +138,16 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
                 : Stream.of(names.split("\\+", -1)).map(NodeId::new).toList();
     }
 
-    /** The key of a group's option. */
+    /** Returns the key of a group's option. */
     public static String key(GroupName group, String option) {
         return GROUP + group + "." + option;
     }
 
     /**
-     * How little an operator wants the master of a group on a node: 0 where it may be, 1 where the
-     * node is drained, 2 where it shall have no replica any more.
+     * Returns how undesirable a node is as a group's master: 0 if there is no objection, 1 if the
+     * node is drained, and 2 if its replica is to be removed.
      */
-    public static int aversion(Map<String, String> options, NodeId node) {
+    public static int masterPenalty(Map<String, String> options, NodeId node) {
         List<NodeId> members = nodes(options, MEMBERS);
         if (!members.isEmpty() && !members.contains(node)) {
             return 2;
@@ -148,25 +155,25 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
         return nodes(options, DRAINED).contains(node) ? 1 : 0;
     }
 
-    /** The key that says, by the value {@code true}, that a node is drained. */
+    /** Returns the key whose value {@code true} marks a node as drained. */
     public static String drainedKey(String node) {
         return NODE + node + "." + DRAINED;
     }
 
     /**
-     * The key of the networks whose clients belong to a zone, {@code address/bits} between {@code
-     * +}.
+     * Returns the key that lists a zone's client networks, as {@code address/bits} separated by
+     * {@code +}.
      */
     public static String networksKey(String zone) {
         return ZONE + ClientZones.canonical(zone) + NETWORKS;
     }
 
-    /** The value of {@link #networksKey}. */
+    /** Formats networks as the value for {@link #networksKey}. */
     public static String networksValue(List<String> networks) {
-        return networks.isEmpty() ? NO_NETWORKS : String.join(BETWEEN, networks);
+        return networks.isEmpty() ? NO_NETWORKS : String.join(SEPARATOR, networks);
     }
 
-    /** The networks of each zone of which the document tells them. */
+    /** Returns the client networks of each zone for which the document sets them. */
     public Map<String, List<String>> networks() {
         Map<String, List<String>> networks = new TreeMap<>();
         values.forEach(
@@ -183,14 +190,14 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     }
 
     Result apply(ReplaceConfiguration command) {
-        if (!history.isEmpty() && history.getLast().request() == command.request()) {
-            return new Result(Verdict.KNOWN, this);
+        if (!history.isEmpty() && history.getLast().requestId() == command.request()) {
+            return new Result(Verdict.ALREADY_APPLIED, this);
         }
         if (command.expectedRevision() != revision()) {
             return new Result(Verdict.STALE_VERSION, this);
         }
         Map<String, Change> changes = difference(values, command.values());
-        if (changes.isEmpty() || !isBounded(command)) {
+        if (changes.isEmpty() || !isWithinLimits(command)) {
             return new Result(Verdict.INVALID, this);
         }
         List<Revision> all = new ArrayList<>(history);
@@ -202,10 +209,10 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
                         command.timeMs(),
                         command.rollsBackTo(),
                         changes));
-        return new Result(Verdict.CONFIRMED, new Configuration(command.values(), lastOf(all)));
+        return new Result(Verdict.CONFIRMED, new Configuration(command.values(), trimHistory(all)));
     }
 
-    /** What makes one content of another, by key. */
+    /** Returns the changes, by key, that turn {@code from} into {@code to}. */
     public static Map<String, Change> difference(Map<String, String> from, Map<String, String> to) {
         TreeSet<String> keys = new TreeSet<>(from.keySet());
         keys.addAll(to.keySet());
@@ -218,7 +225,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
         return changes;
     }
 
-    private static boolean isBounded(ReplaceConfiguration command) {
+    private static boolean isWithinLimits(ReplaceConfiguration command) {
         return command.values().size() <= VALUES_MAX
                 && command.author().length() <= TEXT_CHARS_MAX
                 && command.values().entrySet().stream()
@@ -228,7 +235,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
                                                 && value.getValue().length() <= TEXT_CHARS_MAX);
     }
 
-    private static List<Revision> lastOf(List<Revision> all) {
+    private static List<Revision> trimHistory(List<Revision> all) {
         int first = all.size() - 1;
         int changes = 0;
         while (first > 0 && all.size() - first < REVISIONS_MAX) {

@@ -64,7 +64,7 @@ public final class ConfigurationCatalogue {
     /** The keys that do not belong to a broker group. */
     public static final List<Setting> CLUSTER_OPTIONS = List.of(DRAINED, NETWORKS, VOTERS);
 
-    /** More voters make decisions slower but no safer. */
+    /** The maximum number of voters. More would make decisions slower but no safer. */
     public static final int VOTERS_MAX = 5;
 
     /** Group options that nodes at feature level 1 would ignore. */
@@ -139,10 +139,11 @@ public final class ConfigurationCatalogue {
     }
 
     /**
-     * Validates one value of the document, and that its group or node exists.
+     * Validates one value of the document, and checks that its group or node exists.
      *
-     * @param state of the controller now
-     * @throws WaystationException ({@code ERROR}) that says what may be there instead
+     * @param state the current controller state
+     * @throws WaystationException ({@code ERROR}) if the key or value is invalid; the message lists
+     *     what is allowed
      */
     public static void check(String key, String value, ControllerState state) {
         if (key.equals(VOTERS.key())) {
@@ -173,7 +174,7 @@ public final class ConfigurationCatalogue {
         }
         checkValue(key, value, option);
         if (option.key().equals(GroupOptions.STRATEGY) && value.equals(RAFT)) {
-            checkForced(group);
+            checkFsyncEnabled(group);
         }
     }
 
@@ -189,8 +190,11 @@ public final class ConfigurationCatalogue {
         }
     }
 
-    /** A majority that has forgotten what it called durable elects somebody who never had it. */
-    private static void checkForced(GroupRecord group) {
+    /**
+     * Checks that all replicas fsync their writes. Under Raft, a majority that loses acknowledged
+     * entries could elect a replica that never had them.
+     */
+    private static void checkFsyncEnabled(GroupRecord group) {
         group.registrations()
                 .forEach(
                         (node, registration) ->

@@ -7,49 +7,54 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The cluster's configuration document, on any node of a cluster; on a node that is alone there is
- * no such service. Thread-safe; never blocks. Stages end on a thread of the controller, which must
- * not be held, and within ten seconds. They fail with a {@link
- * io.waystation.spi.WaystationException}: {@code ERROR} when what is asked for cannot be, {@code
- * RETRY} when no voter leads; then a change may still be carried out later.
+ * Reads and changes the cluster's configuration document. The service exists on every cluster node,
+ * but not on a standalone node. Thread-safe and non-blocking.
+ *
+ * <p>Stages complete within ten seconds on a controller thread, which must not be blocked. They
+ * fail with a {@link io.waystation.spi.WaystationException}: {@code ERROR} if the request is
+ * invalid, or {@code RETRY} if the controller has no leader, in which case a change may still be
+ * applied later.
  */
 @ProviderType
 public interface ConfigurationDocument {
 
-    /** What became of a change. */
+    /** The result of a change. */
     sealed interface Outcome {
-        /** The document now. */
+        /** Returns the current document. */
         Configuration now();
 
-        /** It is as was asked for; without a new revision where it was before. */
+        /**
+         * The document has the requested values. No revision was created if it already had them.
+         */
         record Done(Configuration now) implements Outcome {}
 
         /**
-         * Nothing was changed: others came first. {@link Configuration#since} the revision that was
-         * seen tells what they did.
+         * The change was rejected because of a concurrent change. {@link Configuration#since}
+         * returns the revisions that the caller has missed.
          */
         record Overtaken(Configuration now) implements Outcome {}
     }
 
-    /** The document and its history, as the voter that leads has them. */
+    /** Returns the document and its history, as read from the controller leader. */
     CompletionStage<Configuration> read();
 
     /**
-     * Changes some values.
+     * Changes the given values in one revision.
      *
-     * @param seenRevision that this is a change of
-     * @param author for people, up to 200 characters
-     * @param changes by key; empty takes the value away
+     * @param expectedRevision the revision on which the change is based
+     * @param author the name shown in the history, up to 200 characters
+     * @param changes the new values by key; an empty value deletes the key
      */
     CompletionStage<Outcome> change(
-            long seenRevision, String author, Map<String, Optional<String>> changes);
+            long expectedRevision, String author, Map<String, Optional<String>> changes);
 
     /**
-     * Makes the document what it was at a revision, in a new one.
+     * Creates a new revision with the values of an earlier one.
      *
-     * @param seenRevision that this is a change of
-     * @param author for people, up to 200 characters
-     * @param toRevision from {@link Configuration#history}, or the one before the first of those
+     * @param expectedRevision the revision on which the change is based
+     * @param author the name shown in the history, up to 200 characters
+     * @param toRevision a revision in {@link Configuration#history}, or the one just before the
+     *     oldest there
      */
-    CompletionStage<Outcome> rollBack(long seenRevision, String author, long toRevision);
+    CompletionStage<Outcome> rollBack(long expectedRevision, String author, long toRevision);
 }

@@ -1,7 +1,8 @@
 package io.waystation.controller;
 
 /**
- * What can be asked of the controller; becomes true, or comes to nothing, in the order of its log.
+ * A command for the controller's state machine. Commands are applied or rejected in the order of
+ * the controller's Raft log.
  */
 public sealed interface ControllerCommand
         permits GroupCommand,

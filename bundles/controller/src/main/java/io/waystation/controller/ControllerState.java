@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * All that the controller knows; immutable. The same commands in the same order give the same
- * state.
+ * The controller's replicated state. Immutable and deterministic: the same commands in the same
+ * order produce the same state.
  */
 public record ControllerState(
         Map<GroupName, GroupRecord> groups,
@@ -24,7 +24,7 @@ public record ControllerState(
         VoterSet voters,
         Elections elections,
         Topology topology) {
-    /** Before the first command. */
+    /** The state before the first command. */
     public static final ControllerState EMPTY =
             new ControllerState(
                     Map.of(), Configuration.EMPTY, KeyValues.EMPTY, VoterSet.NONE, Elections.NONE);
@@ -43,7 +43,10 @@ public record ControllerState(
         this(groups, configuration, keyValues, voters, elections, Topology.EMPTY);
     }
 
-    /** Of groups in any order; its consoles share nothing yet, and nobody has told of elections. */
+    /**
+     * Creates a state with an empty key-value store and election history. The groups may be in any
+     * order.
+     */
     public static ControllerState of(
             Collection<GroupRecord> groups, Configuration configuration, VoterSet voters) {
         Map<GroupName, GroupRecord> byName = new TreeMap<>();
@@ -64,9 +67,9 @@ public record ControllerState(
     }
 
     /**
-     * What a command came to.
+     * The result of applying a command.
      *
-     * @param state after it
+     * @param state the state after the command
      */
     public record Outcome(Verdict verdict, ControllerState state) {}
 
@@ -76,7 +79,7 @@ public record ControllerState(
 
     public Outcome apply(ControllerCommand command) {
         return switch (command) {
-            case GroupCommand ofGroup -> apply(ofGroup);
+            case GroupCommand groupCommand -> apply(groupCommand);
             case ReplaceConfiguration replace -> apply(replace);
             case ChangeKeyValues change -> {
                 KeyValues.Result result = keyValues.apply(change);
@@ -92,13 +95,16 @@ public record ControllerState(
         if (!groups.containsKey(note.group())) {
             return new Outcome(Verdict.GROUP_UNKNOWN, this);
         }
-        Elections noted = elections.with(note.group(), note.election());
-        return noted.equals(elections)
-                ? new Outcome(Verdict.KNOWN, this)
-                : new Outcome(Verdict.CONFIRMED, with(noted));
+        Elections updated = elections.with(note.group(), note.election());
+        return updated.equals(elections)
+                ? new Outcome(Verdict.ALREADY_APPLIED, this)
+                : new Outcome(Verdict.CONFIRMED, with(updated));
     }
 
-    /** A group whose options change has a new version: that is how its replicas hear of it. */
+    /**
+     * Replaces the configuration. A group whose options change gets a new version, so that its
+     * replicas are notified.
+     */
     private Outcome apply(ReplaceConfiguration command) {
         Configuration.Result result = configuration.apply(command);
         if (result.verdict() != Verdict.CONFIRMED) {
@@ -123,7 +129,10 @@ public record ControllerState(
         return new ControllerState(all, configuration, keyValues, voters, elections, topology);
     }
 
-    /** A group that counts zones also receives the zone of each node, as {@code zone.NODE}. */
+    /**
+     * Returns a group's options. If {@code minZones} is set, they include the zone of each node, as
+     * {@code zone.NODE}.
+     */
     private Map<String, String> optionsOf(GroupName group) {
         Map<String, String> options = new TreeMap<>(configuration.ofGroup(group));
         if (options.containsKey("minZones")) {
@@ -159,18 +168,18 @@ public record ControllerState(
             return new Outcome(result.verdict(), this);
         }
         ControllerState next = with(result.group());
-        Election election = Election.by(command, group, result.group());
+        Election election = Election.fromCommand(command, group, result.group());
         return new Outcome(
                 Verdict.CONFIRMED,
                 election == null ? next : next.with(elections.with(command.group(), election)));
     }
 
     private Outcome configureNew(Configure command) {
-        boolean isLegal =
+        boolean isValid =
                 !command.members().isEmpty()
                         && !topology.deletedGroups().contains(command.group())
                         && new HashSet<>(command.members()).size() == command.members().size();
-        return isLegal
+        return isValid
                 ? new Outcome(
                         Verdict.CONFIRMED,
                         with(

@@ -5,17 +5,17 @@ import io.waystation.spi.NodeId;
 import java.util.List;
 
 /**
- * What an operator sees of the controller.
+ * A snapshot of the controller for operators.
  *
- * @param leader of the voters, who answered
- * @param replicas those that the leader hears of now
- * @param lastWords of all replicas that the voters have heard of who were asked
+ * @param leader the controller leader, which supplied the snapshot
+ * @param replicas the replicas that the leader can currently reach
+ * @param lastWords the last report of each replica that any of the responding voters knows
  */
 public record ControllerView(
         NodeId leader,
         ControllerState state,
         List<ReplicaView> replicas,
-        List<LastWord> lastWords) {
+        List<LastReplicaReport> lastWords) {
 
     public ControllerView {
         replicas = List.copyOf(replicas);

@@ -11,9 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Takes a node out of the cluster in three steps: add its replacements, remove its replicas and its
- * vote once all that stay have caught up, and forget it when nothing refers to it. The steps only
- * edit the desired members and voters, which the controller leader brings about.
+ * Decommissions a node in three steps: add its replacements, remove its replicas and its voter once
+ * all remaining ones have caught up, and delete it from the topology when nothing refers to it. The
+ * steps only edit the desired members and voters; the controller leader then reconciles the actual
+ * ones.
  */
 final class DecommissionRules {
     private DecommissionRules() {}
@@ -30,7 +31,7 @@ final class DecommissionRules {
                 put(draft, membersKey(group), plus(group.wanted(), replacement));
             } else {
                 Check.input(
-                        !staying(draft, group.wanted()).isEmpty(),
+                        !remainingNodes(draft, group.wanted()).isEmpty(),
                         "Node %s has the only replica of broker group %s",
                         node,
                         group.group());
@@ -42,7 +43,7 @@ final class DecommissionRules {
             put(draft, Configuration.VOTERS, plus(voters, draft.activeNode(voter).id()));
         } else {
             Check.input(
-                    !staying(draft, voters).isEmpty(),
+                    !remainingNodes(draft, voters).isEmpty(),
                     "Node %s is the only controller voter",
                     node);
         }
@@ -78,9 +79,11 @@ final class DecommissionRules {
 
     private static void shrink(
             TopologyDraft draft, String key, List<NodeId> desired, Predicate<NodeId> isReady) {
-        List<NodeId> staying = staying(draft, desired);
-        if (!staying.isEmpty() && !staying.equals(desired) && staying.stream().allMatch(isReady)) {
-            put(draft, key, staying);
+        List<NodeId> remaining = remainingNodes(draft, desired);
+        if (!remaining.isEmpty()
+                && !remaining.equals(desired)
+                && remaining.stream().allMatch(isReady)) {
+            put(draft, key, remaining);
         }
     }
 
@@ -89,7 +92,7 @@ final class DecommissionRules {
         return configured.isEmpty() ? List.copyOf(state.voters().nodes()) : configured;
     }
 
-    private static List<NodeId> staying(TopologyDraft draft, List<NodeId> nodes) {
+    private static List<NodeId> remainingNodes(TopologyDraft draft, List<NodeId> nodes) {
         return nodes.stream().filter(node -> !draft.leavingNodes.contains(node)).toList();
     }
 

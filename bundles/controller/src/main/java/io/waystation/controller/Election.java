@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a group came to a master, as far as anybody has told. Immutable.
+ * One entry of a group's election history, merged from the reports of several nodes. Immutable.
  *
- * @param term that began with it
- * @param master elected; null while only others have told
- * @param votes of the controller's voters; those of replicas that elect by themselves are not known
- * @param cutOff messages that replicas had alone and had to cut off their logs for this master
+ * @param term the term that the election started
+ * @param master the elected node; null if no report has named it yet
+ * @param votes the votes of the controller's voters; votes within a self-electing group are not
+ *     recorded
+ * @param cutOff the number of messages that each replica truncated to follow the new master
  */
 public record Election(
         Term term,
@@ -25,57 +26,67 @@ public record Election(
         Votes votes,
         Map<NodeId, Long> cutOff) {
 
-    /** Why there was another master; of two that are told the later one here knows more. */
+    /**
+     * The reason for a change of master. Later constants are more specific and take precedence when
+     * reports are merged.
+     */
     public enum Cause {
         UNKNOWN,
-        /** The group's replicas elect by themselves, and have. */
+        /** The replicas of a self-electing group elected the master. */
         REPLICAS,
-        /** It had no master before. */
+        /** The group had no master before. */
         FIRST,
-        /** The one before was not heard of any more, or had started anew. */
+        /** The previous master became unreachable or restarted. */
         LOST,
-        /** The same, and nobody was left who was known to have everything. */
+        /**
+         * The previous master was lost, and no remaining replica was known to have all committed
+         * entries.
+         */
         LOST_MESSAGES,
-        /** The one before gave it away, since an operator wanted it. */
+        /** The previous master handed over at an operator's request. */
         HANDED_OVER,
-        /** The same, so that masters are spread over the nodes. */
+        /** The previous master handed over to rebalance masters across the nodes. */
         BALANCED,
-        /** The node of the one before is drained, or shall have no replica any more. */
+        /** The previous master's node is drained, or its replica is to be removed. */
         DRAINED,
-        /** The node of the one before was stopped, or has lost the strategy. */
+        /**
+         * The previous master's node was stopped, or its replication strategy became unavailable.
+         */
         STOPPED,
-        /** Another strategy goes on with the log. */
+        /** The group changed its replication strategy. */
         STRATEGY
     }
 
     /**
-     * In milliseconds since 1970, each by the clock of who tells it; 0: nobody has.
+     * The timestamps of an election, in milliseconds since the epoch. Each comes from the reporting
+     * node's clock and is 0 if it was not reported.
      *
-     * @param lost when the master before was last heard of, or gave up
-     * @param noticed when a majority of the voters knew that, or the replicas
-     * @param elected when the controller had decided
-     * @param served when the new master took messages
+     * @param lost when the previous master sent its last heartbeat or began its hand-over
+     * @param noticed when a majority of the voters, or the self-electing replicas, detected the
+     *     loss
+     * @param elected when the controller elected the new master
+     * @param served when the new master began to accept messages
      */
     public record Times(long lost, long noticed, long elected, long served) {
         static final Times UNKNOWN = new Times(0, 0, 0, 0);
 
-        private Times and(Times other) {
+        private Times merge(Times other) {
             return new Times(
-                    first(lost, other.lost),
-                    first(noticed, other.noticed),
-                    first(elected, other.elected),
-                    first(served, other.served));
+                    firstKnown(lost, other.lost),
+                    firstKnown(noticed, other.noticed),
+                    firstKnown(elected, other.elected),
+                    firstKnown(served, other.served));
         }
 
-        private static long first(long known, long told) {
-            return known == 0 ? told : known;
+        private static long firstKnown(long known, long reported) {
+            return known == 0 ? reported : known;
         }
     }
 
     /**
-     * Who agreed to end the mastership before.
+     * The number of voters that agreed to end the previous mastership.
      *
-     * @param of how many voters; 0: nobody had to be asked
+     * @param of the total number of voters; 0 if no agreement was needed
      */
     public record Votes(int agreed, int of) {
         public static final Votes NONE = new Votes(0, 0);
@@ -85,8 +96,11 @@ public record Election(
         cutOff = Collections.unmodifiableMap(new TreeMap<>(cutOff));
     }
 
-    /** What a command says of itself, if it has made a master; else null. */
-    static @Nullable Election by(GroupCommand command, GroupRecord before, GroupRecord after) {
+    /**
+     * Returns the history entry for a command that elected a master, or null for any other command.
+     */
+    static @Nullable Election fromCommand(
+            GroupCommand command, GroupRecord before, GroupRecord after) {
         NodeId master = after.master();
         return master == null || after.term().equals(before.term())
                 ? null
@@ -101,9 +115,9 @@ public record Election(
 
     private static Cause cause(GroupCommand command, GroupRecord before, GroupRecord after) {
         if (command instanceof GroupCommand.HandOver handOver) {
-            return before.aversion(handOver.master()) > 0 ? Cause.DRAINED : Cause.HANDED_OVER;
+            return before.masterPenalty(handOver.master()) > 0 ? Cause.DRAINED : Cause.HANDED_OVER;
         }
-        if (before.isNew()) {
+        if (before.isBeforeFirstElection()) {
             return after.era().isFirst() ? Cause.FIRST : Cause.STRATEGY;
         }
         return after.term().generation() > before.term().generation()
@@ -111,37 +125,40 @@ public record Election(
                 : Cause.LOST;
     }
 
-    /** What the voter has seen that led it. */
-    public static Election seen(Term term, Times times, Votes votes) {
+    /** Creates the controller leader's report of an election's times and votes. */
+    public static Election observed(Term term, Times times, Votes votes) {
         return new Election(term, null, Cause.UNKNOWN, times, votes, Map.of());
     }
 
-    /** Why it was. */
-    public static Election because(Term term, Cause cause) {
+    /** Creates a report of an election's cause. */
+    public static Election causedBy(Term term, Cause cause) {
         return new Election(term, null, cause, Times.UNKNOWN, Votes.NONE, Map.of());
     }
 
-    /** That the new master takes messages. */
+    /** Creates a report that the new master accepts messages. */
     public static Election served(Term term, NodeId master, Cause cause, Times times) {
         return new Election(term, master, cause, times, Votes.NONE, Map.of());
     }
 
-    /** That a replica had to cut something off. */
+    /** Creates a report that a replica truncated messages from its log. */
     public static Election cutOff(Term term, NodeId replica, long messages) {
         return new Election(
                 term, null, Cause.UNKNOWN, Times.UNKNOWN, Votes.NONE, Map.of(replica, messages));
     }
 
-    /** With what is told later: what is known already stays. */
-    Election and(Election told) {
-        Map<NodeId, Long> all = new TreeMap<>(told.cutOff);
+    /**
+     * Merges a later report into this entry. Existing values are kept, except that the more
+     * specific cause wins.
+     */
+    Election merge(Election reported) {
+        Map<NodeId, Long> all = new TreeMap<>(reported.cutOff);
         all.putAll(cutOff);
         return new Election(
                 term,
-                master == null ? told.master : master,
-                told.cause.compareTo(cause) > 0 ? told.cause : cause,
-                times.and(told.times),
-                votes.equals(Votes.NONE) ? told.votes : votes,
+                master == null ? reported.master : master,
+                reported.cause.compareTo(cause) > 0 ? reported.cause : cause,
+                times.merge(reported.times),
+                votes.equals(Votes.NONE) ? reported.votes : votes,
                 all);
     }
 }

@@ -10,43 +10,42 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the leader of the voters does about a group, from what it has last heard. First it asks
- * whether promises have run out, which binds nobody; when a majority says so it asks them to agree
- * to an end of the present decision, which does; with that of a majority it elects.
+ * Decides the controller leader's next step in a group's election. The leader first polls whether
+ * the voters' lease promises have expired, which is not binding. If a majority reports expiry, it
+ * requests their binding agreement to an election. Once a majority has agreed, it elects a master.
+ * Immutable.
  */
 public final class ElectionWatch {
     private final int majority;
 
-    /** What to do next. */
+    /** The leader's next action for a group. */
     public sealed interface Step {}
 
-    /** Nothing. */
+    /** No action is due. */
     public record Wait() implements Step {}
 
-    /** Ask the voters to agree to end the decision of this version. */
+    /** The leader should request the voters' agreement to an election at this group version. */
     public record AskToAgree(long version) implements Step {}
 
-    /** Have this carried out. */
+    /** The leader should propose this command. */
     public record Submit(GroupCommand command) implements Step {}
 
     /**
-     * Have this carried out if nobody else comes for a while: an operator would rather have a
-     * master that cannot be reached now.
+     * The leader should propose this command only after a delay, because a more desirable master is
+     * currently unreachable and may return.
      */
     public record SubmitLater(GroupCommand command) implements Step {}
 
     /**
-     * What was heard about the present version of a group.
+     * The votes and log ends that the leader has received for a group's current version.
      *
-     * @param runOut voters whose promise has run out
-     * @param agreed voters that agreed to end it
-     * @param ends of the logs of replicas that can be reached, in the life that is registered
+     * @param expired the voters whose lease promise has expired
+     * @param agreed the voters that have agreed to an election
+     * @param ends the log ends of the reachable replicas, in their registered incarnations
      */
-    public record Heard(Set<NodeId> runOut, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {}
+    public record Heard(Set<NodeId> expired, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {}
 
-    /**
-     * @param voters how many there are
-     */
+    /** Creates a planner for the given number of voters. */
     public ElectionWatch(int voters) {
         this.majority = VoterSet.majority(voters);
     }
@@ -55,45 +54,49 @@ public final class ElectionWatch {
         return majority;
     }
 
-    public Step next(GroupRecord group, Heard heard) {
-        // Without a master there may be a lease still: a late report of an earlier life may have
-        // hidden the one that was elected. Only before the first election can there be none.
-        boolean mayElect = group.isNew() || heard.agreed().size() >= majority;
+    public Step next(GroupRecord group, Heard observation) {
+        // A lease may exist even if the group has no master, because a delayed registration of an
+        // earlier incarnation can displace the elected one. Agreement is therefore needed for every
+        // election but the first.
+        boolean mayElect = group.isBeforeFirstElection() || observation.agreed().size() >= majority;
         if (mayElect) {
-            NodeId candidate = candidate(group, heard.ends());
+            NodeId candidate = candidate(group, observation.ends());
             if (candidate == null) {
                 return new Wait();
             }
-            GroupCommand elect = elect(group, candidate, heard);
-            boolean isStandIn = group.hasAll(candidate) && !group.isElectable(candidate);
-            return isStandIn ? new SubmitLater(elect) : new Submit(elect);
+            GroupCommand elect = elect(group, candidate, observation);
+            boolean isFallback = group.hasAll(candidate) && !group.isElectable(candidate);
+            return isFallback ? new SubmitLater(elect) : new Submit(elect);
         }
-        if (heard.runOut().size() >= majority) {
+        if (observation.expired().size() >= majority) {
             return new AskToAgree(group.version());
         }
-        // Somebody has agreed, and the master is back: it needs its beats confirmed again.
-        return heard.agreed().isEmpty()
+        // If a voter has agreed to an election but the master is back, a new group version is
+        // needed so that the voter confirms the master's heartbeats again.
+        return observation.agreed().isEmpty()
                 ? new Wait()
                 : new Submit(new GroupCommand.Reaffirm(group.group(), group.version()));
     }
 
-    private static GroupCommand elect(GroupRecord group, NodeId candidate, Heard heard) {
+    private static GroupCommand elect(GroupRecord group, NodeId candidate, Heard observation) {
         return new GroupCommand.Elect(
                 group.group(),
                 group.version(),
                 candidate,
-                heard.ends(),
+                observation.ends(),
                 group.uncleanCandidate() != null);
     }
 
     /**
-     * The longest log of those that may be elected, of equal ones the preferred; one that may lack
-     * something only when that is permitted and nobody else can be reached.
+     * Returns the electable replica with the longest log, or null if there is none. Ties go to the
+     * preferred member. If the in-sync set is not settled, the longest log wins once the whole set
+     * has returned. A permitted unclean candidate is chosen only as a last resort.
      */
     public static @Nullable NodeId candidate(GroupRecord group, Map<NodeId, LogEnd> ends) {
-        NodeId whole = longest(group, ends, node -> group.isElectable(node, ends.keySet()));
-        if (whole != null) {
-            return whole;
+        NodeId cleanCandidate =
+                longest(group, ends, node -> group.isElectable(node, ends.keySet()));
+        if (cleanCandidate != null) {
+            return cleanCandidate;
         }
         boolean longestWins =
                 group.phase() != GroupRecord.Phase.SETTLED
@@ -107,14 +110,14 @@ public final class ElectionWatch {
     }
 
     private static @Nullable NodeId longest(
-            GroupRecord group, Map<NodeId, LogEnd> ends, Predicate<NodeId> mayBe) {
+            GroupRecord group, Map<NodeId, LogEnd> ends, Predicate<NodeId> isEligible) {
         NodeId best = null;
         LogEnd bestEnd = null;
         for (NodeId node : group.members()) {
             LogEnd end = ends.get(node);
             boolean isBetter =
                     end != null
-                            && mayBe.test(node)
+                            && isEligible.test(node)
                             && (bestEnd == null || end.compareTo(bestEnd) > 0);
             if (isBetter) {
                 best = node;

@@ -9,15 +9,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The last elections of each group. Immutable.
+ * The recent election history of each group. Immutable.
  *
- * @param byGroup the newest first
+ * @param byGroup each group's elections, newest first
  */
 public record Elections(Map<GroupName, List<Election>> byGroup) {
-    /** Before the first one. */
+    /** The history before the first election. */
     public static final Elections NONE = new Elections(Map.of());
 
-    /** Of each group; every voter tells all of them whenever it is asked. */
+    /**
+     * The maximum number of elections kept per group. It is small because every state response
+     * contains the whole history.
+     */
     static final int KEPT_MAX = 20;
 
     public Elections {
@@ -30,17 +33,20 @@ public record Elections(Map<GroupName, List<Election>> byGroup) {
         return byGroup.getOrDefault(group, List.of());
     }
 
-    /** With what is told of one; equal to this when that is known, or too old to be kept. */
-    Elections with(GroupName group, Election told) {
+    /**
+     * Merges a report into a group's history. The result equals this history if the report adds
+     * nothing or is too old to be kept.
+     */
+    Elections with(GroupName group, Election report) {
         List<Election> all = new ArrayList<>(of(group));
-        int at = 0;
-        while (at < all.size() && all.get(at).term().compareTo(told.term()) > 0) {
-            at++;
+        int index = 0;
+        while (index < all.size() && all.get(index).term().compareTo(report.term()) > 0) {
+            index++;
         }
-        if (at < all.size() && all.get(at).term().equals(told.term())) {
-            all.set(at, all.get(at).and(told));
+        if (index < all.size() && all.get(index).term().equals(report.term())) {
+            all.set(index, all.get(index).merge(report));
         } else {
-            all.add(at, told);
+            all.add(index, report);
         }
         Map<GroupName, List<Election>> next = new TreeMap<>(byGroup);
         next.put(group, all.subList(0, Math.min(all.size(), KEPT_MAX)));

@@ -11,46 +11,46 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What can be asked of the controller about a group. */
+/** A controller command that concerns one broker group. */
 public sealed interface GroupCommand extends ControllerCommand {
 
     GroupName group();
 
     /**
-     * Makes a group known, or changes its members. Of a group that is new here it is not known what
-     * its replicas have: nobody is elected before all of them have reported. Of a known one the
-     * master stays a member: it hands over before it goes. Of one whose strategy elects by itself
-     * the members are told, not decided.
+     * Creates a group or changes its members. The logs of a new group's replicas are unknown, so no
+     * master is elected until all of them have registered. An existing group's master cannot be
+     * removed; it must hand over first. For a self-electing group, the command only records the
+     * members that the group has reported.
      *
-     * @param members of the configuration, the preferred master first
+     * @param members the members, preferred master first
      */
     record Configure(GroupName group, List<NodeId> members) implements GroupCommand {}
 
     /**
-     * A replica has started.
+     * Registers a replica that has started.
      *
-     * @param start tells this life from others of the same replica; the same again is the same
-     *     report
+     * @param incarnation identifies the replica's incarnation; registering the same incarnation
+     *     again has no effect
      */
-    record Register(GroupName group, NodeId node, long start, ReplicaReport report)
+    record Register(GroupName group, NodeId node, long incarnation, ReplicaReport report)
             implements GroupCommand {}
 
     /**
-     * A master asks for another in-sync set.
+     * Changes the in-sync set at the master's request.
      *
-     * @param expectedVersion of the decision that it goes by
+     * @param expectedVersion the group version that the master has applied
      */
     record AlterInSync(
             GroupName group, NodeId master, Term term, long expectedVersion, Set<NodeId> inSync)
             implements GroupCommand {}
 
     /**
-     * The leader of the voters elects a master.
+     * Elects a master. Only the controller leader proposes this command.
      *
-     * @param expectedVersion that the voters have agreed to end
-     * @param ends of the logs of the replicas that can be reached now
-     * @param isUnclean whether the candidate may be one that lacks committed entries; needs {@link
-     *     PermitUnclean}
+     * @param expectedVersion the group version at which the voters agreed to the election
+     * @param ends the log ends of the reachable replicas
+     * @param isUnclean whether the candidate may lack committed entries; requires a preceding
+     *     {@link PermitUnclean}
      */
     record Elect(
             GroupName group,
@@ -60,26 +60,30 @@ public sealed interface GroupCommand extends ControllerCommand {
             boolean isUnclean)
             implements GroupCommand {}
 
-    /** Nothing changes but the version: what voters have agreed to about the old one is void. */
+    /**
+     * Increments the group version and changes nothing else, which invalidates the voters'
+     * agreements to an election.
+     */
     record Reaffirm(GroupName group, long expectedVersion) implements GroupCommand {}
 
     /**
-     * An operator lets a replica be elected that may lack something, if nobody else can be, and
-     * accepts what that loses. Void with the next version.
+     * Permits the election of a replica that may lack committed entries, if no other replica is
+     * electable. The operator accepts the data loss. The permission expires with the next group
+     * version.
      */
     record PermitUnclean(GroupName group, long expectedVersion, NodeId candidate)
             implements GroupCommand {}
 
-    /** The master may write up to another position: see {@link Reaches}. */
-    record ExtendReach(GroupName group, long limit) implements GroupCommand {}
+    /** Raises the reserved position limit up to which the master may write; see {@link Reaches}. */
+    record ExtendPositionLimit(GroupName group, long limit) implements GroupCommand {}
 
     /**
-     * A master gives its mastership to another replica. It has given up its lease, and takes none
-     * under this decision any more.
+     * Transfers mastership to another replica. The master has already released its lease and does
+     * not renew it at this group version.
      *
-     * @param expectedVersion of the decision that it goes by
-     * @param candidate in sync
-     * @param end of the master's log when it gave up its lease: the candidate shall have that much
+     * @param expectedVersion the group version that the master has applied
+     * @param candidate the new master, which must be in sync
+     * @param end the master's log end when it released its lease; the candidate's log must reach it
      */
     record HandOver(
             GroupName group,
@@ -91,9 +95,11 @@ public sealed interface GroupCommand extends ControllerCommand {
             implements GroupCommand {}
 
     /**
-     * A master has written the last frame of its strategy, and another one shall go on.
+     * Starts a new strategy epoch after the master has written the final frame of the current
+     * strategy.
      *
-     * @param expectedVersion of the decision that it goes by; 0 where the strategy elects by itself
+     * @param expectedVersion the group version that the master has applied; 0 for a self-electing
+     *     group
      */
     record ChangeStrategy(GroupName group, NodeId master, long expectedVersion, NextEra next)
             implements GroupCommand {}

@@ -15,8 +15,10 @@ public final class GroupOptionRules {
     /**
      * Checks that a change of the configuration document leaves every group able to accept writes.
      *
-     * @param values the whole document after the change; each value is valid by itself
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it does not
+     * @param values the whole document after the change; each value has already been validated
+     *     individually
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the options conflict with
+     *     each other or with the topology
      */
     public static void check(ControllerState state, Map<String, String> values) {
         long revision = state.configuration().revision();

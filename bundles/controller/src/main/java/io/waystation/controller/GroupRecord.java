@@ -20,22 +20,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A group as the controller knows it; immutable.
+ * The controller's state of one broker group. Immutable.
  *
- * @param members of the configuration, the preferred master first
- * @param version grows with every change that replicas are told of
- * @param term of the last election
- * @param master elected in that term, while its life goes on
- * @param inSync replicas each of which has every committed entry, as far as it is {@link
- *     Registration#isWhole whole}
- * @param leftInDoubt replicas that left the set because of what they reported, since it was last
- *     decided on what the set is
- * @param registrations of members that have reported
- * @param uncleanCandidate whom an operator lets be elected though it may lack something, once; null
- *     for nobody
- * @param options by name, as the configuration document sets them
- * @param era in which one strategy writes the log
- * @param reach where its master may write
+ * @param members the nodes that host a replica, preferred master first
+ * @param version increases with every change of which replicas are notified
+ * @param term the term of the last election
+ * @param master the replica elected in that term; null if there is none or it has restarted since
+ * @param inSync the in-sync set; each member has every committed entry, provided that its data is
+ *     {@linkplain Registration#isComplete complete}
+ * @param leftInDoubt the replicas that left the in-sync set since it was last decided, because
+ *     their registration showed possible data loss
+ * @param registrations the last registration of each member that has registered
+ * @param uncleanCandidate the replica that an operator has permitted to win one unclean election,
+ *     or null
+ * @param options the group's options from the configuration document, by name
+ * @param era the current strategy epoch
+ * @param reach the log positions reserved for the master
  */
 public record GroupRecord(
         GroupName group,
@@ -52,16 +52,19 @@ public record GroupRecord(
         Era era,
         Reach reach) {
 
-    /** What is known of the in-sync set. */
+    /** The degree to which the in-sync set can be trusted. */
     public enum Phase {
-        /** New here: nobody is elected before all members are back; then the longest log wins. */
+        /**
+         * The group is new to the controller. The election waits for all members, and the longest
+         * log wins.
+         */
         ADOPTING,
         /**
-         * No replica is left that is known to have all: the set waits until all of it is back; then
-         * the longest log wins, in a new generation.
+         * No replica is known to have every committed entry. The election waits for the whole
+         * in-sync set, and the longest log wins in a new term generation.
          */
         IN_DOUBT,
-        /** Every whole replica of the set has every committed entry. */
+        /** Every in-sync replica whose data is complete has every committed entry. */
         SETTLED
     }
 
@@ -90,7 +93,7 @@ public record GroupRecord(
                 Reach.ANY);
     }
 
-    /** What replicas are told. */
+    /** Returns the part of this record that is sent to the replicas. */
     public GroupDecision decision() {
         Map<NodeId, Long> numbers = new TreeMap<>();
         for (NodeId member : members) {
@@ -101,8 +104,8 @@ public record GroupRecord(
                 group, version, term, master, inSync, numbers, options, era, reach);
     }
 
-    /** What replicas are told that elect their master themselves. */
-    public GroupWish wish() {
+    /** Returns the desired state that is sent to the replicas of a self-electing group. */
+    public GroupWish desiredState() {
         return new GroupWish(
                 wanted(),
                 Set.copyOf(Configuration.nodes(options, Configuration.DRAINED)),
@@ -110,77 +113,93 @@ public record GroupRecord(
                 era);
     }
 
-    /** Who shall be members. Settings only begin a group: nodes that join later have others. */
+    /**
+     * Returns the members that the configuration document sets, or else the current members. Node
+     * settings only seed a group, because nodes that join later have different settings.
+     */
     public List<NodeId> wanted() {
-        List<NodeId> wanted = Configuration.nodes(options, Configuration.MEMBERS);
-        return wanted.isEmpty() ? members : wanted;
+        List<NodeId> configured = Configuration.nodes(options, Configuration.MEMBERS);
+        return configured.isEmpty() ? members : configured;
     }
 
     /**
-     * Whether its replicas elect their master themselves. In the first era nobody has said so; but
-     * such replicas never report.
+     * Returns whether the replicas elect their master themselves. The first strategy epoch does not
+     * record this, so it is inferred: self-electing replicas never register.
      */
     public boolean isSelfElected() {
         return era.isFirst() ? registrations.isEmpty() : era.isSelfElected();
     }
 
-    /** Whether nobody was elected in this era yet: then nobody has a lease either. */
-    public boolean isNew() {
+    /**
+     * Returns whether no master has been elected in this strategy epoch yet, in which case no lease
+     * exists.
+     */
+    public boolean isBeforeFirstElection() {
         return term.equals(era.since());
     }
 
-    /** Whether a replica's last start was this one. */
+    /** Returns whether the given incarnation is the one that the replica registered last. */
     public boolean isRegistered(NodeId node, long start) {
         Registration registration = registrations.get(node);
-        return registration != null && registration.start() == start;
+        return registration != null && registration.incarnation() == start;
     }
 
     /**
-     * Whether a replica may become master: it {@linkplain #hasAll has all}, and there is nobody
-     * else who has and whom an operator would {@linkplain #aversion rather} have.
+     * Returns whether a replica may become master: it {@linkplain #hasAll has all committed
+     * entries}, and no other such replica has a lower {@linkplain #masterPenalty penalty}.
      */
     public boolean isElectable(NodeId node) {
         return isElectable(node, inSync);
     }
 
-    /** The same while only some replicas can be reached. */
+    /**
+     * Returns whether a replica may become master if only the reachable replicas compete with it.
+     */
     boolean isElectable(NodeId node, Set<NodeId> reachable) {
         return hasAll(node)
                 && reachable.stream()
-                        .noneMatch(other -> hasAll(other) && aversion(other) < aversion(node));
+                        .noneMatch(
+                                other ->
+                                        hasAll(other)
+                                                && masterPenalty(other) < masterPenalty(node));
     }
 
-    /** How little an operator wants this group's master on a node; 0 where it may be. */
-    public int aversion(NodeId node) {
-        return Configuration.aversion(options, node);
+    /** Returns how undesirable a node is as this group's master; 0 means no objection. */
+    public int masterPenalty(NodeId node) {
+        return Configuration.masterPenalty(options, node);
     }
 
-    /** Whether an operator wants no master at all on a node. */
+    /** Returns whether a node is drained, which means that it should host no master. */
     public boolean isDrained(NodeId node) {
         return Configuration.nodes(options, Configuration.DRAINED).contains(node);
     }
 
-    /** Whether a replica has every committed entry, for all that is known. */
+    /** Returns whether a replica is known to have every committed entry. */
     public boolean hasAll(NodeId node) {
         Registration registration = registrations.get(node);
         return phase == Phase.SETTLED
                 && inSync.contains(node)
                 && registration != null
-                && registration.isWhole();
+                && registration.isComplete();
     }
 
-    /** Whether all of the set, and all that left it in doubt, is back with the data it had. */
+    /**
+     * Returns whether every replica that is in the in-sync set, or left it after possible data
+     * loss, has registered with its original data directory.
+     */
     public boolean isAllBack() {
         return Stream.concat(inSync.stream(), leftInDoubt.stream())
                 .allMatch(
                         node -> {
                             Registration registration = registrations.get(node);
-                            return registration != null && registration.isBack();
+                            return registration != null && registration.hasSameData();
                         });
     }
 
     /**
-     * @param newInSync those of the set that stay members
+     * Returns the next version with different members.
+     *
+     * @param newInSync the in-sync replicas that remain members
      */
     GroupRecord withMembers(List<NodeId> newMembers, Set<NodeId> newInSync) {
         Draft next = new Draft(version + 1);
@@ -201,8 +220,9 @@ public record GroupRecord(
         return next.record();
     }
 
-    /** The same version with another set that is not yet decided on. */
-    GroupRecord withDoubt(Phase newPhase, Set<NodeId> newInSync, Set<NodeId> newLeftInDoubt) {
+    /** Returns a copy with a provisional in-sync set and the same version. */
+    GroupRecord withProvisionalInSync(
+            Phase newPhase, Set<NodeId> newInSync, Set<NodeId> newLeftInDoubt) {
         Draft next = new Draft(version);
         next.phase = newPhase;
         next.inSync = newInSync;
@@ -210,22 +230,30 @@ public record GroupRecord(
         return next.record();
     }
 
-    /** Decides on the set: what its new replicas have now is what counts. */
+    /**
+     * Returns the next version with a settled in-sync set. The current data of the newly trusted
+     * replicas counts as complete from now on.
+     */
     GroupRecord withInSync(Collection<NodeId> newInSync, Collection<NodeId> newlyTrusted) {
         Draft next = new Draft(version + 1);
         next.settle(newInSync);
         next.registrations = new TreeMap<>(registrations);
         newlyTrusted.forEach(
-                node -> next.registrations.computeIfPresent(node, (key, now) -> now.trusted()));
+                node ->
+                        next.registrations.computeIfPresent(
+                                node, (key, current) -> current.trusted()));
         return next.record();
     }
 
-    /** Elects; the version is that of the set, which is decided on at the same time. */
-    GroupRecord withMaster(NodeId newMaster, Term newTerm, Reach newReach) {
+    /**
+     * Returns a copy with a new master. The version is unchanged, because the same command has
+     * already incremented it for the in-sync set.
+     */
+    GroupRecord withMaster(NodeId newMaster, Term newTerm, Reach newReservation) {
         Draft next = new Draft(version);
         next.master = newMaster;
         next.term = newTerm;
-        next.reach = newReach;
+        next.reach = newReservation;
         return next.record();
     }
 
@@ -247,37 +275,43 @@ public record GroupRecord(
     }
 
     /**
-     * Another strategy goes on with the log. Nobody is master, and whoever wants the controller to
-     * elect has to report anew.
+     * Returns the next version in a new strategy epoch. It has no master, and replicas must
+     * register again to take part in a controller election.
      *
-     * @param holders replicas that have the whole log, each of which could go on alone
+     * @param holders the replicas that have the whole log, any of which could continue alone
      */
-    GroupRecord withEra(Era newEra, Set<NodeId> holders) {
+    GroupRecord withStrategyEpoch(Era newEpoch, Set<NodeId> holders) {
         Draft next = new Draft(version + 1);
-        next.era = newEra;
-        next.term = newEra.since();
+        next.era = newEpoch;
+        next.term = newEpoch.since();
         next.master = null;
         next.settle(holders);
         next.registrations = Map.of();
-        next.reach = new Reach(reach.start(), newEra.start().position() + 1);
+        next.reach = new Reach(reach.start(), newEpoch.start().position() + 1);
         return next.record();
     }
 
-    /** Until something else is decided. */
+    /**
+     * Returns a copy that permits an unclean election of the candidate until the record next
+     * changes.
+     */
     GroupRecord withUncleanCandidate(NodeId candidate) {
         Draft next = new Draft(version);
         next.uncleanCandidate = candidate;
         return next.record();
     }
 
-    /** Its master may write further. */
-    GroupRecord withReach(Reach newReach) {
+    /** Returns the next version with different reserved positions. */
+    GroupRecord withReservedPositions(Reach newReservation) {
         Draft next = new Draft(version + 1);
-        next.reach = newReach;
+        next.reach = newReservation;
         return next.record();
     }
 
-    /** This record before something in it changes; whom an operator permitted is void then. */
+    /**
+     * A mutable copy from which a changed record is built. It omits the unclean candidate, so any
+     * change revokes that permission.
+     */
     private final class Draft {
         private final long version;
         private List<NodeId> members = GroupRecord.this.members;

@@ -4,7 +4,7 @@ import io.waystation.controller.GroupCommand.AlterInSync;
 import io.waystation.controller.GroupCommand.ChangeStrategy;
 import io.waystation.controller.GroupCommand.Configure;
 import io.waystation.controller.GroupCommand.Elect;
-import io.waystation.controller.GroupCommand.ExtendReach;
+import io.waystation.controller.GroupCommand.ExtendPositionLimit;
 import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.PermitUnclean;
 import io.waystation.controller.GroupCommand.Reaffirm;
@@ -27,12 +27,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The rules of mastership: what each command makes of a group. Depends on nothing but the two, so
- * every voter comes to the same.
+ * Applies group commands. The result depends only on the group and the command, so every voter
+ * computes the same state.
  */
 final class GroupRules {
 
-    /** The group after a command; unchanged unless it was confirmed. */
+    /**
+     * The verdict on a command and the resulting group, which is unchanged unless the command was
+     * confirmed.
+     */
     record Result(Verdict verdict, GroupRecord group) {}
 
     private GroupRules() {}
@@ -41,7 +44,7 @@ final class GroupRules {
         return switch (command) {
             case Configure configure -> configure(group, configure);
             case Register register -> register(group, register);
-            case AlterInSync alter -> alter(group, alter);
+            case AlterInSync alter -> alterInSync(group, alter);
             case Elect elect -> elect(group, elect);
             case HandOver handOver -> handOver(group, handOver);
             case ChangeStrategy change -> changeStrategy(group, change);
@@ -53,41 +56,43 @@ final class GroupRules {
                     permit.expectedVersion() == group.version()
                             ? confirmed(group.withUncleanCandidate(permit.candidate()))
                             : new Result(Verdict.STALE_VERSION, group);
-            case ExtendReach extend ->
+            case ExtendPositionLimit extend ->
                     extend.limit() > group.reach().limit()
                             ? confirmed(
-                                    group.withReach(
+                                    group.withReservedPositions(
                                             new Reach(group.reach().start(), extend.limit())))
-                            : new Result(Verdict.KNOWN, group);
+                            : new Result(Verdict.ALREADY_APPLIED, group);
         };
     }
 
     private static Result configure(GroupRecord group, Configure command) {
         List<NodeId> members = command.members();
         if (members.equals(group.members())) {
-            return new Result(Verdict.KNOWN, group);
+            return new Result(Verdict.ALREADY_APPLIED, group);
         }
-        // Its strategy knows who may go.
+        // In a self-electing group, the replication strategy decides which members can be removed
+        // safely.
         boolean isSelfElected = group.isSelfElected();
-        Set<NodeId> staying = new TreeSet<>(isSelfElected ? members : group.inSync());
-        staying.retainAll(members);
-        boolean isLegal =
+        Set<NodeId> remaining = new TreeSet<>(isSelfElected ? members : group.inSync());
+        remaining.retainAll(members);
+        boolean isValid =
                 new HashSet<>(members).size() == members.size()
                         && (isSelfElected
-                                || staying.equals(group.inSync())
-                                || mayShrinkTo(group, staying));
-        return isLegal
-                ? confirmed(group.withMembers(members, staying))
+                                || remaining.equals(group.inSync())
+                                || mayShrinkTo(group, remaining));
+        return isValid
+                ? confirmed(group.withMembers(members, remaining))
                 : new Result(Verdict.INVALID, group);
     }
 
     /**
-     * Who is no longer a member leaves the set, too: the others have all that is committed, since
-     * nothing commits without each of them. The master hands over before it goes.
+     * Returns whether removed members may also leave the in-sync set. This is safe because a commit
+     * needs every in-sync replica, so the remaining ones have all committed entries. The master
+     * must hand over before it is removed.
      */
-    private static boolean mayShrinkTo(GroupRecord group, Set<NodeId> staying) {
+    private static boolean mayShrinkTo(GroupRecord group, Set<NodeId> remaining) {
         NodeId master = group.master();
-        return group.phase() == Phase.SETTLED && master != null && staying.contains(master);
+        return group.phase() == Phase.SETTLED && master != null && remaining.contains(master);
     }
 
     private static Result register(GroupRecord group, Register command) {
@@ -96,22 +101,29 @@ final class GroupRules {
             return new Result(Verdict.NOT_A_MEMBER, group);
         }
         Registration before = group.registrations().get(node);
-        if (before != null && before.start() == command.start()) {
-            return new Result(Verdict.KNOWN, group);
+        if (before != null && before.incarnation() == command.incarnation()) {
+            return new Result(Verdict.ALREADY_APPLIED, group);
         }
-        boolean counts = group.inSync().contains(node) || group.leftInDoubt().contains(node);
+        boolean isTrusted = group.inSync().contains(node) || group.leftInDoubt().contains(node);
         long number = group.version() + 1;
-        Registration now =
-                before != null && counts
-                        ? before.next(number, command.start(), command.report())
-                        : Registration.of(number, command.start(), command.report())
-                                .since(group.era());
-        return confirmed(doubt(group.withRegistration(node, now), node, now));
+        Registration registration =
+                before != null && isTrusted
+                        ? before.next(number, command.incarnation(), command.report())
+                        : Registration.of(number, command.incarnation(), command.report())
+                                .inEpoch(group.era());
+        return confirmed(
+                removeIfIncomplete(group.withRegistration(node, registration), node, registration));
     }
 
-    /** Whoever may lack something leaves the set, unless nobody would be left. */
-    private static GroupRecord doubt(GroupRecord group, NodeId node, Registration now) {
-        if (group.phase() != Phase.SETTLED || !group.inSync().contains(node) || now.isWhole()) {
+    /**
+     * Removes a replica that may have lost entries from the in-sync set. If it was the last one,
+     * the group enters {@link Phase#IN_DOUBT} instead.
+     */
+    private static GroupRecord removeIfIncomplete(
+            GroupRecord group, NodeId node, Registration registration) {
+        if (group.phase() != Phase.SETTLED
+                || !group.inSync().contains(node)
+                || registration.isComplete()) {
             return group;
         }
         Set<NodeId> rest = new TreeSet<>(group.inSync());
@@ -119,11 +131,11 @@ final class GroupRules {
         Set<NodeId> left = new TreeSet<>(group.leftInDoubt());
         left.add(node);
         return rest.isEmpty()
-                ? group.withDoubt(Phase.IN_DOUBT, left, Set.of())
-                : group.withDoubt(Phase.SETTLED, rest, left);
+                ? group.withProvisionalInSync(Phase.IN_DOUBT, left, Set.of())
+                : group.withProvisionalInSync(Phase.SETTLED, rest, left);
     }
 
-    private static Result alter(GroupRecord group, AlterInSync command) {
+    private static Result alterInSync(GroupRecord group, AlterInSync command) {
         if (!command.master().equals(group.master()) || !command.term().equals(group.term())) {
             return new Result(Verdict.NOT_MASTER, group);
         }
@@ -161,8 +173,12 @@ final class GroupRules {
             return new Result(Verdict.NOT_ELECTABLE, group);
         }
         boolean isLossy = !isLongest || group.phase() == Phase.IN_DOUBT;
-        List<NodeId> alone = List.of(candidate);
-        return elected(group.withInSync(alone, alone), candidate, command.ends().values(), isLossy);
+        List<NodeId> onlyCandidate = List.of(candidate);
+        return elected(
+                group.withInSync(onlyCandidate, onlyCandidate),
+                candidate,
+                command.ends().values(),
+                isLossy);
     }
 
     private static Result handOver(GroupRecord group, HandOver command) {
@@ -174,7 +190,7 @@ final class GroupRules {
         }
         NodeId candidate = command.candidate();
         if (candidate.equals(group.master())) {
-            return new Result(Verdict.KNOWN, group);
+            return new Result(Verdict.ALREADY_APPLIED, group);
         }
         return group.isElectable(candidate)
                 ? elected(
@@ -186,8 +202,9 @@ final class GroupRules {
     }
 
     /**
-     * Only the era that is there can end. Where the controller elects, its version tells that
-     * nobody else was elected, and that all of the set has the end of the log.
+     * Ends the current strategy epoch; a request for an earlier epoch is stale. If the controller
+     * elects the master, a matching version proves that no other master was elected and that the
+     * whole in-sync set has the log end.
      */
     private static Result changeStrategy(GroupRecord group, ChangeStrategy command) {
         NextEra next = command.next();
@@ -195,34 +212,41 @@ final class GroupRules {
             return new Result(Verdict.STALE_VERSION, group);
         }
         if (group.isSelfElected()) {
-            return confirmed(group.withEra(era(group, next, next.holders()), next.holders()));
+            return confirmed(
+                    group.withStrategyEpoch(
+                            nextEpoch(group, next, next.holders()), next.holders()));
         }
         if (!command.master().equals(group.master()) || !next.term().equals(group.term())) {
             return new Result(Verdict.NOT_MASTER, group);
         }
         return command.expectedVersion() == group.version()
-                ? confirmed(group.withEra(era(group, next, group.inSync()), group.inSync()))
+                ? confirmed(
+                        group.withStrategyEpoch(
+                                nextEpoch(group, next, group.inSync()), group.inSync()))
                 : new Result(Verdict.STALE_VERSION, group);
     }
 
     /**
-     * Whoever lacks the end of the log can still found the era, as long as more than half of the
-     * founders have it: they decide what is in the log.
+     * Creates the next strategy epoch. Replicas that lack the log end can be initial members only
+     * if a majority of the initial members has it, because that majority determines the log.
      */
-    private static Era era(GroupRecord group, NextEra next, Set<NodeId> holders) {
+    private static Era nextEpoch(GroupRecord group, NextEra next, Set<NodeId> holders) {
         Term last = later(next.term(), group.term());
-        Map<NodeId, String> founders = new TreeMap<>();
+        Map<NodeId, String> initialMembers = new TreeMap<>();
         group.registrations()
-                .forEach((node, its) -> founders.put(node, its.report().identity().replicaId()));
-        if (holders.size() <= founders.size() / 2) {
-            founders.keySet().retainAll(holders);
+                .forEach(
+                        (node, registration) ->
+                                initialMembers.put(
+                                        node, registration.report().identity().replicaId()));
+        if (holders.size() <= initialMembers.size() / 2) {
+            initialMembers.keySet().retainAll(holders);
         }
         return new Era(
                 next.strategy(),
                 next.isSelfElected(),
                 Term.of(last.promotion(), last.generation() + 1, 0),
                 next.end(),
-                founders);
+                initialMembers);
     }
 
     private static boolean isLongestOfAll(GroupRecord group, Elect command) {
@@ -256,7 +280,7 @@ final class GroupRules {
                         : last.next();
         return confirmed(
                 group.withMaster(
-                        candidate, next, Reaches.elected(group.reach(), longest, isLossy)));
+                        candidate, next, Reaches.forNewMaster(group.reach(), longest, isLossy)));
     }
 
     private static Term later(Term first, Term second) {

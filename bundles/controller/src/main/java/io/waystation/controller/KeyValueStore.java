@@ -6,24 +6,27 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the consoles of a cluster share, on any node of a cluster; on a node that is alone there is
- * no such service. Thread-safe; never blocks. Stages end on a thread of the controller, which must
- * not be held, and within ten seconds. They fail with a {@link
- * io.waystation.spi.WaystationException}: {@code ERROR} when there would be too much of it, {@code
- * RETRY} when no voter leads; then a change may still be carried out later.
+ * The key-value store that the cluster's consoles share. The service exists on every cluster node,
+ * but not on a standalone node. Thread-safe and non-blocking.
+ *
+ * <p>Stages complete within ten seconds on a controller thread, which must not be blocked. They
+ * fail with a {@link io.waystation.spi.WaystationException}: {@code ERROR} if a size limit would be
+ * exceeded, or {@code RETRY} if the controller has no leader, in which case a change may still be
+ * applied later.
  */
 @ProviderType
 public interface KeyValueStore {
 
-    /** All of it, as the voter that leads has it. */
+    /** Returns all entries, as read from the controller leader. */
     CompletionStage<KeyValues> read();
 
     /**
-     * Changes some values, all or none.
+     * Changes the given entries atomically.
      *
-     * @param seenRevision that this is a change of
-     * @param changes by key; an empty text takes the value away
-     * @return whether it was done; if not, others came first: look again
+     * @param expectedRevision the revision on which the change is based
+     * @param changes the new values by key; an empty string deletes the entry
+     * @return true if the change was applied; false after a concurrent change, in which case the
+     *     caller should read again
      */
-    CompletionStage<Boolean> change(long seenRevision, Map<String, String> changes);
+    CompletionStage<Boolean> change(long expectedRevision, Map<String, String> changes);
 }

@@ -10,23 +10,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the consoles of a cluster share: short texts by key, of which they alone know the meaning.
- * Immutable.
+ * The content of the key-value store that the cluster's consoles share. The values are short
+ * strings that the controller does not interpret. Immutable.
  *
- * @param revision grows by one with each change
- * @param values never empty ones
- * @param recent requests of the last changes, the newest last
+ * @param revision increases by one with each change
+ * @param values the entries; no value is empty
+ * @param recentRequestIds the request ids of the latest changes, newest last
  */
-public record KeyValues(long revision, Map<String, String> values, List<Long> recent) {
-    /** Before the first change. */
+public record KeyValues(long revision, Map<String, String> values, List<Long> recentRequestIds) {
+    /** The content before the first change. */
     public static final KeyValues EMPTY = new KeyValues(0, Map.of(), List.of());
 
-    /** Every voter tells all of them whenever it is asked. */
+    /**
+     * The maximum number of entries. It is small because every state response contains all of them.
+     */
     public static final int VALUES_MAX = 500;
 
     public static final int VALUE_CHARS_MAX = 1_000;
 
-    /** For people, about a change that is {@link Verdict#INVALID}. */
+    /** The error message for a change that is {@link Verdict#INVALID}. */
     public static final String TOO_MUCH =
             "There are too many accounts and settings, or a text is too long";
 
@@ -35,37 +37,41 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
 
     public KeyValues {
         values = Collections.unmodifiableMap(new TreeMap<>(values));
-        recent = List.copyOf(recent);
+        recentRequestIds = List.copyOf(recentRequestIds);
     }
 
-    /** All of it after a command; unchanged unless it was confirmed. */
+    /**
+     * The verdict on a command and the resulting content, which is unchanged unless the command was
+     * confirmed.
+     */
     public record Result(Verdict verdict, KeyValues keyValues) {}
 
     public Result apply(ChangeKeyValues command) {
-        if (recent.contains(command.request())) {
-            return new Result(Verdict.KNOWN, this);
+        if (recentRequestIds.contains(command.requestId())) {
+            return new Result(Verdict.ALREADY_APPLIED, this);
         }
         if (command.expectedRevision() != revision) {
             return new Result(Verdict.STALE_VERSION, this);
         }
         Map<String, String> changed = new TreeMap<>(values);
-        command.changes().forEach((key, text) -> changed.compute(key, (same, old) -> orNone(text)));
-        if (changed.size() > VALUES_MAX || !isBounded(command)) {
+        command.changes()
+                .forEach((key, text) -> changed.compute(key, (sameKey, old) -> emptyToNull(text)));
+        if (changed.size() > VALUES_MAX || !isWithinLimits(command)) {
             return new Result(Verdict.INVALID, this);
         }
-        List<Long> requests = new ArrayList<>(recent);
-        requests.add(command.request());
+        List<Long> requests = new ArrayList<>(recentRequestIds);
+        requests.add(command.requestId());
         int first = Math.max(0, requests.size() - RECENT_MAX);
         return new Result(
                 Verdict.CONFIRMED,
                 new KeyValues(revision + 1, changed, requests.subList(first, requests.size())));
     }
 
-    private static @Nullable String orNone(String text) {
+    private static @Nullable String emptyToNull(String text) {
         return text.isEmpty() ? null : text;
     }
 
-    private static boolean isBounded(ChangeKeyValues command) {
+    private static boolean isWithinLimits(ChangeKeyValues command) {
         return command.changes().entrySet().stream()
                 .allMatch(
                         change ->
@@ -74,21 +80,22 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     }
 
     /**
-     * Whether a command was carried out; empty while that is open. Of one that is too long ago to
-     * know it is no.
+     * Returns whether a command was applied, or empty while it is undecided. A command that is
+     * older than the retained request ids counts as not applied.
      */
     public Optional<Boolean> outcome(ChangeKeyValues command) {
-        long later = revision - command.expectedRevision();
-        if (later == 0) {
+        long revisionsSince = revision - command.expectedRevision();
+        if (revisionsSince == 0) {
             return Optional.empty();
         }
         return Optional.of(
-                later > 0
-                        && later <= recent.size()
-                        && recent.get(recent.size() - (int) later) == command.request());
+                revisionsSince > 0
+                        && revisionsSince <= recentRequestIds.size()
+                        && recentRequestIds.get(recentRequestIds.size() - (int) revisionsSince)
+                                == command.requestId());
     }
 
-    /** Without the values: they are nobody's business in a log. */
+    /** Omits the values, which may be secrets and must not be logged. */
     @Override
     public String toString() {
         return "KeyValues[revision=%d, keys=%s]".formatted(revision, values.keySet());

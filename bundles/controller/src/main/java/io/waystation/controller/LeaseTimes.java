@@ -5,11 +5,12 @@ import io.waystation.spi.Check;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a lease runs; the same on every node of a cluster.
+ * The timing of master leases, which must be the same on every node of a cluster.
  *
- * @param leaseNs from the time that the confirmed beat was sent
- * @param marginNs that voters wait longer than that: more than two clocks can drift apart meanwhile
- * @param beatNs between two beats
+ * @param leaseNs the lease duration, from the time at which the confirmed heartbeat was sent
+ * @param marginNs the additional time that voters wait; it must exceed the drift between two clocks
+ *     during a lease
+ * @param beatNs the heartbeat interval
  */
 public record LeaseTimes(long leaseNs, long marginNs, long beatNs) {
     public static final LeaseTimes DEFAULT = ofMs(500, 50, 100);
@@ -23,14 +24,16 @@ public record LeaseTimes(long leaseNs, long marginNs, long beatNs) {
                 beatNs);
     }
 
-    public static LeaseTimes ofMs(long leaseMs, long marginMs, long beatMs) {
+    public static LeaseTimes ofMs(long leaseMs, long marginMs, long heartbeatIntervalMs) {
         return new LeaseTimes(
                 TimeUnit.MILLISECONDS.toNanos(leaseMs),
                 TimeUnit.MILLISECONDS.toNanos(marginMs),
-                TimeUnit.MILLISECONDS.toNanos(beatMs));
+                TimeUnit.MILLISECONDS.toNanos(heartbeatIntervalMs));
     }
 
-    /** How long a voter supports no election after a beat, or after its own start. */
+    /**
+     * Returns how long a voter refuses elections after it has confirmed a heartbeat or has started.
+     */
     public long promiseNs() {
         return leaseNs + marginNs;
     }

@@ -1,6 +1,8 @@
 package io.waystation.controller;
 
-/** The state of this node's voter. A service on every node of a cluster. Thread-safe. */
+/**
+ * Reports the status of this node's voter. The service exists on every cluster node. Thread-safe.
+ */
 public interface LocalVoter {
     /** Returns false if this node has no voter, or if it has stopped after an error. */
     boolean isRunning();

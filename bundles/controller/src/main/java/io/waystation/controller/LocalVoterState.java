@@ -3,10 +3,13 @@ package io.waystation.controller;
 import java.util.Optional;
 
 /**
- * Reads this node's voter without a leader. A service on every node of a cluster. Thread-safe and
- * non-blocking.
+ * Reads the state of this node's voter, even if the controller has no leader. The service exists on
+ * every cluster node. Thread-safe and non-blocking.
  */
 public interface LocalVoterState {
-    /** Returns the applied state, which can be stale; empty without a running voter with data. */
+    /**
+     * Returns the applied state, which can be stale, or empty if this node has no running voter
+     * with data.
+     */
     Optional<ControllerState> applied();
 }

@@ -6,46 +6,54 @@ import io.waystation.spi.mastership.Reach;
 import java.util.List;
 
 /**
- * What is lost when a replica becomes master that may lack something.
+ * An estimate of the data that an unclean election would lose.
  *
- * @param bytesHeard of the log that others were last heard to have beside
- * @param bytesMax that they can have had beside; {@link Long#MAX_VALUE} when nobody knows
+ * @param bytesReported the log bytes that other in-sync replicas last reported beyond the
+ *     candidate's committed position
+ * @param bytesMax an upper bound on the lost bytes; {@link Long#MAX_VALUE} if unknown
  */
-public record Loss(long bytesHeard, long bytesMax) {
-    /** No message takes less of the log. */
+public record Loss(long bytesReported, long bytesMax) {
+    /** The minimum number of log bytes that a message occupies. */
     private static final long MESSAGE_BYTES_MIN = 128;
 
     /**
-     * What is known about a group that nobody can lead who has all.
+     * Estimates the loss from electing a candidate in a group that has no reachable in-sync
+     * replica.
      *
-     * @param lastWords of a majority of the voters
-     * @param committed position up to which the candidate knows its log to be committed
+     * @param lastReports the replica reports from a majority of the voters
+     * @param committed the position up to which the candidate knows its log to be committed
      */
     public static Loss of(
-            GroupRecord group, List<LastWord> lastWords, ReplicaView candidate, long committed) {
-        // One that has missed an unclean election may have what was given up then.
-        boolean isOfThisTime = candidate.end().term().generation() >= group.term().generation();
-        long common = isOfThisTime ? committed : 0;
-        long heard = common;
+            GroupRecord group,
+            List<LastReplicaReport> lastReports,
+            ReplicaView candidate,
+            long committed) {
+        // A candidate that missed an unclean election may have entries that were abandoned in that
+        // election.
+        boolean isCurrentGeneration =
+                candidate.end().term().generation() >= group.term().generation();
+        long common = isCurrentGeneration ? committed : 0;
+        long reported = common;
         long limit = common;
         for (NodeId node : group.inSync()) {
             if (!node.equals(candidate.node())) {
-                LastWord word = LastWord.find(lastWords, group.group(), node);
-                heard = Math.max(heard, word.position());
-                limit = Math.max(limit, word.limit());
+                LastReplicaReport report = LastReplicaReport.find(lastReports, group.group(), node);
+                reported = Math.max(reported, report.position());
+                limit = Math.max(limit, report.limit());
             }
         }
         limit = Math.min(limit, group.reach().limit());
         boolean isKnown = limit != Reach.ANY.limit();
-        return new Loss(heard - common, isKnown ? Math.max(heard, limit) - common : Long.MAX_VALUE);
+        return new Loss(
+                reported - common, isKnown ? Math.max(reported, limit) - common : Long.MAX_VALUE);
     }
 
-    /** How many messages were last heard of, at most. */
+    /** Returns the maximum number of messages in the bytes that were last reported. */
     public long messagesHeard() {
-        return bytesHeard / MESSAGE_BYTES_MIN;
+        return bytesReported / MESSAGE_BYTES_MIN;
     }
 
-    /** How many messages are lost, at most. */
+    /** Returns an upper bound on the number of lost messages. */
     public long messagesMax() {
         return bytesMax / MESSAGE_BYTES_MIN;
     }

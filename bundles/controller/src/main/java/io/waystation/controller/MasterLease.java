@@ -8,42 +8,43 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A master's lease in one term: it runs from the time that a beat was sent which a majority of the
- * voters confirmed. It is measured by two clocks, of which one goes on while the machine is
- * suspended: it is over when either says so, and when the two have moved apart.
+ * A master's lease in one term. It runs from the send time of the latest heartbeat that a majority
+ * of the voters has confirmed. It is measured with two clocks, one of which keeps running while the
+ * machine is suspended. The lease ends when it expires on either clock, or when the clocks drift
+ * apart.
  *
  * <p>Not thread-safe.
  */
 public final class MasterLease {
-    private static final int BEATS_MAX = 64;
+    private static final int HEARTBEATS_MAX = 64;
 
     private final LeaseTimes times;
     private Set<NodeId> voters;
-    private final Deque<Beat> beats = new ArrayDeque<>();
-    private Moment since = new Moment(0, 0);
-    private boolean isGiven;
+    private final Deque<Heartbeat> pendingHeartbeats = new ArrayDeque<>();
+    private Moment renewedAt = new Moment(0, 0);
+    private boolean isGranted;
     private long limit;
 
     /**
-     * One moment by both clocks.
+     * A reading of both clocks.
      *
-     * @param monotonicNs stands still while the machine is suspended
-     * @param bootNs does not
+     * @param monotonicNs the clock that stops while the machine is suspended
+     * @param bootNs the clock that keeps running during suspension
      */
     public record Moment(long monotonicNs, long bootNs) {
-        /** How far the two clocks moved apart between two moments. */
+        /** Returns how far the two clocks have drifted apart since an earlier reading. */
         long driftFromNs(Moment earlier) {
             return Math.abs(bootNs - earlier.bootNs - (monotonicNs - earlier.monotonicNs));
         }
     }
 
-    private static final class Beat {
+    private static final class Heartbeat {
         final long number;
         final Moment sent;
         final long limit;
         final Set<NodeId> confirmed = new HashSet<>();
 
-        Beat(long number, Moment sent, long limit) {
+        Heartbeat(long number, Moment sent, long limit) {
             this.number = number;
             this.sent = sent;
             this.limit = limit;
@@ -51,7 +52,9 @@ public final class MasterLease {
     }
 
     /**
-     * @param voters all whose word counts
+     * Creates a lease that has not been granted yet.
+     *
+     * @param voters the voters whose confirmations count
      */
     public MasterLease(LeaseTimes times, Set<NodeId> voters) {
         this.times = times;
@@ -59,42 +62,45 @@ public final class MasterLease {
     }
 
     /**
-     * Others vote from now on. The lease runs on, and only beats that are sent from now on can
-     * renew it.
+     * Switches to a new voter set. The current lease remains valid, but only heartbeats sent after
+     * this call can renew it.
      */
-    public void change(Set<NodeId> newVoters) {
+    public void changeVoters(Set<NodeId> newVoters) {
         voters = Set.copyOf(newVoters);
-        beats.clear();
+        pendingHeartbeats.clear();
     }
 
     /**
-     * A beat is about to be sent to every voter.
+     * Records a heartbeat that is about to be sent to every voter.
      *
-     * @param number higher than those before
-     * @param limitAsked position that the beat names as {@link #limit}
+     * @param number the sequence number, higher than all earlier ones
+     * @param requestedLimit the {@link #limit} that the heartbeat requests
      */
-    public void send(long number, Moment now, long limitAsked) {
-        Beat last = beats.peekLast();
+    public void send(long number, Moment now, long requestedLimit) {
+        Heartbeat last = pendingHeartbeats.peekLast();
         if (last != null && now.driftFromNs(last.sent) > times.marginNs()) {
-            beats.clear();
-            isGiven = false;
+            pendingHeartbeats.clear();
+            isGranted = false;
         }
-        beats.addLast(new Beat(number, now, limitAsked));
-        if (beats.size() > BEATS_MAX) {
-            beats.removeFirst();
+        pendingHeartbeats.addLast(new Heartbeat(number, now, requestedLimit));
+        if (pendingHeartbeats.size() > HEARTBEATS_MAX) {
+            pendingHeartbeats.removeFirst();
         }
     }
 
-    /** A voter has confirmed a beat. */
+    /**
+     * Records a voter's confirmation of a heartbeat, and renews the lease once a majority has
+     * confirmed it.
+     */
     public void confirm(long number, NodeId voter) {
-        for (Beat beat : beats) {
-            if (beat.number == number && voters.contains(voter)) {
-                beat.confirmed.add(voter);
-                if (beat.confirmed.size() >= VoterSet.majority(voters.size())) {
-                    since = beat.sent;
-                    isGiven = true;
-                    limit = Math.max(limit, beat.limit);
-                    beats.removeIf(earlier -> earlier.number <= number);
+        for (Heartbeat heartbeat : pendingHeartbeats) {
+            if (heartbeat.number == number && voters.contains(voter)) {
+                heartbeat.confirmed.add(voter);
+                if (heartbeat.confirmed.size() >= VoterSet.majority(voters.size())) {
+                    renewedAt = heartbeat.sent;
+                    isGranted = true;
+                    limit = Math.max(limit, heartbeat.limit);
+                    pendingHeartbeats.removeIf(earlier -> earlier.number <= number);
                 }
                 return;
             }
@@ -102,21 +108,22 @@ public final class MasterLease {
     }
 
     /**
-     * Up to which position of the log the master may answer alone: a majority of the voters has
-     * heard of it, so that they can tell what is lost with the master.
+     * Returns the log position up to which the master may acknowledge unreplicated writes. A
+     * majority of the voters knows this limit, so they can estimate the loss if the master fails.
      */
     public long limit() {
         return limit;
     }
 
     /**
-     * @return in monotonic nanoseconds; {@link Long#MIN_VALUE} when there is no lease
+     * Returns the lease's expiry in monotonic nanoseconds, or {@link Long#MIN_VALUE} if no lease is
+     * held.
      */
     public long untilNs(Moment now) {
         boolean isHeld =
-                isGiven
-                        && now.bootNs() - since.bootNs() < times.leaseNs()
-                        && now.driftFromNs(since) <= times.marginNs();
-        return isHeld ? since.monotonicNs() + times.leaseNs() : Long.MIN_VALUE;
+                isGranted
+                        && now.bootNs() - renewedAt.bootNs() < times.leaseNs()
+                        && now.driftFromNs(renewedAt) <= times.marginNs();
+        return isHeld ? renewedAt.monotonicNs() + times.leaseNs() : Long.MIN_VALUE;
     }
 }

@@ -9,50 +9,53 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What an operator can ask of the controller, on any node of a cluster; on a node that is alone
- * there is no such service. Thread-safe; never blocks. Stages end on a thread of the controller,
- * which must not be held, and within ten seconds; with a {@link
- * io.waystation.spi.WaystationException} when they fail.
+ * Administrative operations on the controller. The service exists on every cluster node, but not on
+ * a standalone node. Thread-safe and non-blocking.
+ *
+ * <p>Stages complete within ten seconds on a controller thread, which must not be blocked. They
+ * fail with a {@link io.waystation.spi.WaystationException}.
  */
 @ProviderType
 public interface MastershipAdmin {
 
     /**
-     * All that the controller knows, as the voter that leads has it. Fails with {@code RETRY} while
-     * none can be reached.
+     * Returns the controller leader's state. Fails with {@code RETRY} if no leader is reachable.
      */
     CompletionStage<ControllerView> view();
 
-    /** The same, with what a majority of the voters has heard of replicas last. */
+    /**
+     * Returns the controller leader's state, together with the last replica reports from a majority
+     * of the voters.
+     */
     CompletionStage<ControllerView> wideView();
 
     /**
-     * Has a replica elected that may lack something, if nobody else can be: what others had and it
-     * has not is lost, or in quarantine when they are back.
+     * Elects a replica that may lack committed entries, if no other replica is electable. Entries
+     * that only other replicas have are lost, or quarantined when those replicas return.
      *
-     * @param expectedVersion of the group, as it was when an operator accepted the loss
-     * @return the group when the replica is master. Fails with {@code ERROR} when the group is
-     *     another by now, with {@code RETRY} when it did not come to it
+     * @param expectedVersion the group version at which the operator accepted the loss
+     * @return the group once the candidate is master. Fails with {@code ERROR} if the group has
+     *     changed, or with {@code RETRY} if the election did not complete
      */
     CompletionStage<GroupRecord> electUnclean(
             GroupName group, long expectedVersion, NodeId candidate);
 
     /**
-     * Has the master of a group give its mastership to another replica: it gives up its lease
-     * first, and the other has all of its log by then. When that does not come about within two
-     * seconds it goes on as master.
+     * Transfers a group's mastership to another replica. The master first releases its lease, and
+     * the candidate is elected once it has the master's whole log. If that takes more than two
+     * seconds, the master resumes.
      *
-     * @return the group when the replica is master. Fails with {@code ERROR} when it is not in
-     *     sync, with {@code RETRY} when it did not come to it
+     * @return the group once the candidate is master. Fails with {@code ERROR} if the candidate is
+     *     not in sync, or with {@code RETRY} if the hand-over did not complete
      */
     CompletionStage<GroupRecord> handOver(GroupName group, NodeId candidate);
 
     /**
-     * Tells a master whose strategy elects by itself to give its mastership to another replica. The
-     * controller does not know what comes of it: that is to be seen at the replicas.
+     * Requests that the master of a self-electing group hand over to another replica. The
+     * controller does not learn the outcome; query the replicas for it.
      */
     void orderHandOver(GroupName group, NodeId master, NodeId candidate);
 
-    /** Says why a group got the master that it has in a term, for its history. */
+    /** Records the cause of a term's election in the group's election history. */
     void explain(GroupName group, Term term, Election.Cause cause);
 }

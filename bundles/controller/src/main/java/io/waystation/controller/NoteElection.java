@@ -2,5 +2,5 @@ package io.waystation.controller;
 
 import io.waystation.spi.GroupName;
 
-/** Tells something of an election for the history of its group; decides nothing. */
+/** A command that adds a report to a group's election history. It does not affect mastership. */
 public record NoteElection(GroupName group, Election election) implements ControllerCommand {}

@@ -18,7 +18,7 @@ import java.util.Optional;
  * advertised host share their ports. Stateless.
  */
 public final class PortAllocator {
-    /** How far the VIP port is below a group's port. */
+    /** The distance of the VIP port below a group's port. */
     public static final int VIP_DISTANCE = 2;
 
     private static final int STEP = 10;
@@ -55,7 +55,10 @@ public final class PortAllocator {
                 .flatMap(definition -> conflict(topology, group, definition.portOffset()));
     }
 
-    /** Describes why a group cannot have a port offset, if it cannot. */
+    /**
+     * Describes the conflict that a port offset would cause for a group, or returns empty if there
+     * is none.
+     */
     public static Optional<String> conflict(Topology topology, GroupName group, int offset) {
         for (NodeInfo node : topology.nodes().values()) {
             if (!hasFixedPorts(node)) {

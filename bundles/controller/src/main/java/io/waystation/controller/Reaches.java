@@ -1,6 +1,6 @@
 package io.waystation.controller;
 
-import io.waystation.controller.GroupCommand.ExtendReach;
+import io.waystation.controller.GroupCommand.ExtendPositionLimit;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
@@ -10,48 +10,54 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * How far masters may write. The controller moves the limit on when half of the way to it is gone,
- * so that nobody ever waits for it; but whatever a lost master can have told anybody lies before
- * it, and what comes after an unclean election begins behind it.
+ * Computes the reserved position limit up to which a master may write. The controller raises the
+ * limit when half of the headroom is used, so that a master never waits for it. Every position that
+ * a lost master can have exposed is below the limit, and the log continues above it after an
+ * unclean election.
  */
 public final class Reaches {
-    /** How far the limit is ahead: enough for half an hour without any voter. */
+    /**
+     * The distance of the limit from the log end, in bytes: enough for half an hour without any
+     * voter.
+     */
     static final long HEADROOM = 64L << 30;
 
     private Reaches() {}
 
     /**
-     * For a new master.
+     * Returns the positions to reserve for a newly elected master.
      *
-     * @param longest position where the longest log ends that is known
-     * @param isLossy whether others may have had more
+     * @param longest the end position of the longest known log
+     * @param isLossy whether other replicas may have had more entries
      */
-    static Reach elected(Reach before, long longest, boolean isLossy) {
+    static Reach forNewMaster(Reach before, long longest, boolean isLossy) {
         boolean isKnown = before.limit() != Reach.ANY.limit();
         long limit = isKnown ? before.limit() : 0;
         long start = before.start();
         if (isLossy) {
-            // A controller that has lost its memory does not know how far others were.
+            // A controller that has lost its state does not know the previous limit, so it skips a
+            // full headroom.
             start = isKnown ? Math.max(limit, longest + 1) : longest + HEADROOM;
         }
         return new Reach(start, Math.max(limit, Math.max(start, longest) + HEADROOM));
     }
 
     /**
-     * What is due for a group whose master gets on; null when nothing is.
+     * Returns the command that raises a group's limit, or null if its master still has enough
+     * headroom.
      *
-     * @param ends of the logs of replicas that are heard of
+     * @param ends the log ends of the reachable replicas
      */
-    public static @Nullable ExtendReach due(GroupRecord group, Map<NodeId, LogEnd> ends) {
+    public static @Nullable ExtendPositionLimit due(GroupRecord group, Map<NodeId, LogEnd> ends) {
         NodeId master = group.master();
         LogEnd end = master == null ? null : ends.get(master);
         long limit = group.reach().limit();
         if (end != null && end.position() >= limit) {
-            // The log has continued after the hole of a site failover.
-            return new ExtendReach(group.group(), end.position() + HEADROOM);
+            // The log has continued after the offset gap of a site failover.
+            return new ExtendPositionLimit(group.group(), end.position() + HEADROOM);
         }
         boolean isDue =
                 end != null && limit != Reach.ANY.limit() && limit - end.position() < HEADROOM / 2;
-        return isDue ? new ExtendReach(group.group(), limit + HEADROOM / 2) : null;
+        return isDue ? new ExtendPositionLimit(group.group(), limit + HEADROOM / 2) : null;
     }
 }

@@ -39,16 +39,25 @@ public record RecoveryRules(
     private static final String SYNC = "sync";
     private static final String ASYNC = "async";
 
-    /** More strategy changes and unclean elections than the voter is assumed to have missed. */
+    /**
+     * An assumed upper bound on the strategy changes and unclean elections that the surviving voter
+     * has missed.
+     */
     private static final int GENERATION_GAP = 16;
 
-    /** More bytes than the lost replicas are assumed to have written beyond what is known. */
+    /**
+     * An assumed upper bound on the bytes that the lost replicas have written beyond the known
+     * position.
+     */
     private static final long POSITION_GAP = 1L << 40;
 
-    /** Assumed for a self-electing group without a replica here; it allows for earlier gaps. */
+    /**
+     * The position assumed for a self-electing group that has no replica on this node. It allows
+     * for earlier offset gaps.
+     */
     private static final long UNKNOWN_POSITION = 1L << 48;
 
-    /** Returns the nodes that vote or are meant to. */
+    /** Returns the current and the desired voters. */
     public static Set<NodeId> voters(ControllerState state) {
         Set<NodeId> voters = new TreeSet<>(state.voters().nodes());
         voters.addAll(state.configuration().voters());
@@ -80,7 +89,10 @@ public record RecoveryRules(
                 .state();
     }
 
-    /** Names the present voters and members, so that the emptied nodes are added again. */
+    /**
+     * Returns the configuration values with the current voters and members added, so that nodes
+     * that were wiped are added again.
+     */
     private Map<String, String> document() {
         Map<String, String> values = new TreeMap<>(before.configuration().values());
         Set<NodeId> voters = new TreeSet<>(before.voters().nodes());
@@ -106,21 +118,23 @@ public record RecoveryRules(
             Set<NodeId> candidates = survivors.isEmpty() ? Set.copyOf(group.members()) : survivors;
             boolean isComplete = survivors.size() == group.members().size();
             next =
-                    group.withEra(era(group), candidates)
-                            .withDoubt(
+                    group.withStrategyEpoch(nextEpoch(group), candidates)
+                            .withProvisionalInSync(
                                     isComplete ? Phase.ADOPTING : Phase.IN_DOUBT,
                                     candidates,
                                     Set.of())
-                            .withReach(isComplete ? group.reach() : beyondLostReplicas(group));
+                            .withReservedPositions(
+                                    isComplete ? group.reach() : beyondLostReplicas(group));
         }
         return next.withVersion(Math.max(next.version(), version) + 1);
     }
 
     /**
-     * The epoch names no last frame, so that a returning replica truncates nothing unretained. It
-     * names only a term: its first master keeps a log that reaches that term whole.
+     * Creates the group's next strategy epoch. It specifies no last frame, so that a returning
+     * replica truncates nothing without quarantining it. It specifies only a term: the epoch's
+     * first master keeps its entire log if the log reaches that term.
      */
-    private Era era(GroupRecord group) {
+    private Era nextEpoch(GroupRecord group) {
         Term last =
                 Stream.of(lastKnownTerm(group), log(group).term())
                         .max(Comparator.naturalOrder())
@@ -133,7 +147,10 @@ public record RecoveryRules(
                 Map.of());
     }
 
-    /** A log that ends in this term or a later one has nothing that a known master has replaced. */
+    /**
+     * Returns the term of the last known master. A log that ends in this term or later contains no
+     * entry that a known master has replaced.
+     */
     private Term termOfLastMaster(GroupRecord group) {
         return wasInSync(group) && logs.containsKey(group.group())
                 ? log(group).term()
@@ -152,7 +169,7 @@ public record RecoveryRules(
     }
 
     /** Returns whether a group continues from a log on this node, in a new strategy epoch. */
-    public boolean restartsHere(GroupRecord group) {
+    public boolean restartsFromLocalLog(GroupRecord group) {
         return !keepsMajority(group) && survivors(group).contains(self);
     }
 
@@ -164,9 +181,13 @@ public record RecoveryRules(
         return survivors(group).size() == 1 && keepsWholeLog(group);
     }
 
-    /** The elected log is this one or a longer one, so it reaches that term too. */
+    /**
+     * Returns whether the group keeps its uncommitted tail. The elected log is at least as long as
+     * the local one, so it suffices that the local log reaches the last master's term.
+     */
     private boolean keepsWholeLog(GroupRecord group) {
-        return restartsHere(group) && log(group).term().compareTo(termOfLastMaster(group)) >= 0;
+        return restartsFromLocalLog(group)
+                && log(group).term().compareTo(termOfLastMaster(group)) >= 0;
     }
 
     /** Describes the outcome for each group. */
@@ -236,7 +257,10 @@ public record RecoveryRules(
                 && survivors(group).size() >= VoterSet.majority(group.members().size());
     }
 
-    /** A first epoch without registrations can also be that of a group that has never started. */
+    /**
+     * Returns whether a group is self-electing. The strategy is checked too, because a group that
+     * has never started also has no registrations in its first epoch.
+     */
     private boolean isSelfElected(GroupRecord group) {
         return group.isSelfElected() && !Set.of(SYNC, ASYNC).contains(strategy(group));
     }

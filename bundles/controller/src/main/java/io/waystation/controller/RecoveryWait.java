@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  * the same commands with the same results. Not thread-safe.
  */
 public final class RecoveryWait {
-    /** So many times longer is a replica awaited whose node's voter is needed for the quorum. */
+    /**
+     * The factor by which the wait is extended for a missing replica whose node's voter is needed
+     * for the quorum.
+     */
     static final int OPENING_FACTOR = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryWait.class);
@@ -44,11 +47,11 @@ public final class RecoveryWait {
     private final LongSupplier wallMs;
     private final Map<GroupName, Delay> delays = new HashMap<>();
 
-    /** The election that ends a term has been delayed since this monotonic time. */
+    /** The monotonic time since which the election that ends a term has been delayed. */
     private record Delay(Term term, long sinceNs) {}
 
     /**
-     * What a group's replicas have reported, apart from their log ends.
+     * The restart status of a group's replicas.
      *
      * @param unverifiedSinceNs the reachable replicas that have not caught up with a master since
      *     their start, each with the monotonic time of its first heartbeat
@@ -57,23 +60,33 @@ public final class RecoveryWait {
     public record Reports(Map<NodeId, Long> unverifiedSinceNs, Set<NodeId> unavailable) {}
 
     /**
+     * Creates the wait for one controller leader.
+     *
      * @param waitNs how long to wait for missing in-sync replicas after the last one has reported
-     * @param wallMs supplies the time in milliseconds since 1970
+     * @param wallMs supplies the time in milliseconds since the epoch
      */
     public RecoveryWait(long waitNs, LongSupplier wallMs) {
         this.wallMs = wallMs;
         this.waitNs = waitNs;
     }
 
-    /** Returns the watch's next step, or {@link Wait} instead of an election that is not due. */
+    /**
+     * Returns the next step of {@link ElectionWatch}, but replaces an election that is not yet due
+     * with {@link Wait}.
+     */
     public Step next(
-            ElectionWatch watch, GroupRecord group, Heard heard, Reports reports, long nowNs) {
-        Map<NodeId, LogEnd> ends = withoutStaleLogs(group, heard.ends(), reports);
-        Step step = watch.next(group, new Heard(heard.runOut(), heard.agreed(), ends));
+            ElectionWatch planner,
+            GroupRecord group,
+            Heard observation,
+            Reports reports,
+            long nowNs) {
+        Map<NodeId, LogEnd> ends = withoutStaleLogs(group, observation.ends(), reports);
+        Step step =
+                planner.next(group, new Heard(observation.expired(), observation.agreed(), ends));
         Function<Elect, Step> decide =
                 elect ->
-                        isDue(watch, group, heard, reports, nowNs)
-                                ? withCommand(step, skipTerms(group, elect, heard))
+                        isDue(planner, group, observation, reports, nowNs)
+                                ? withCommand(step, skipTerms(group, elect, observation))
                                 : new Wait();
         return switch (step) {
             case Submit(Elect elect) when isUnverified(group, elect, reports) ->
@@ -84,7 +97,10 @@ public final class RecoveryWait {
         };
     }
 
-    /** An unverified log that is not the longest must not win, even on a preferred node. */
+    /**
+     * Removes unverified logs that are not the longest, because they must not win even on a
+     * preferred node.
+     */
     private static Map<NodeId, LogEnd> withoutStaleLogs(
             GroupRecord group, Map<NodeId, LogEnd> ends, Reports reports) {
         LogEnd longest =
@@ -102,7 +118,7 @@ public final class RecoveryWait {
         return current;
     }
 
-    /** Whether a clean election rests on restarted replicas alone. */
+    /** Returns whether a clean election would rely only on restarted, unverified replicas. */
     private static boolean isUnverified(GroupRecord group, Elect elect, Reports reports) {
         return group.hasAll(elect.candidate())
                 && elect.ends().keySet().stream()
@@ -111,10 +127,14 @@ public final class RecoveryWait {
     }
 
     private boolean isDue(
-            ElectionWatch watch, GroupRecord group, Heard heard, Reports reports, long nowNs) {
-        Set<NodeId> silent = new TreeSet<>(group.members());
-        silent.removeAll(heard.ends().keySet());
-        silent.removeAll(reports.unavailable());
+            ElectionWatch planner,
+            GroupRecord group,
+            Heard observation,
+            Reports reports,
+            long nowNs) {
+        Set<NodeId> unreachable = new TreeSet<>(group.members());
+        unreachable.removeAll(observation.ends().keySet());
+        unreachable.removeAll(reports.unavailable());
         long lastReportNs =
                 reports.unverifiedSinceNs().entrySet().stream()
                         .filter(each -> group.hasAll(each.getKey()))
@@ -122,19 +142,19 @@ public final class RecoveryWait {
                         .max()
                         .orElse(nowNs);
         boolean isSetComplete =
-                Collections.disjoint(silent, group.inSync()) || nowNs - lastReportNs >= waitNs;
+                Collections.disjoint(unreachable, group.inSync()) || nowNs - lastReportNs >= waitNs;
         long readyVoters =
-                Stream.concat(heard.runOut().stream(), heard.agreed().stream())
+                Stream.concat(observation.expired().stream(), observation.agreed().stream())
                         .distinct()
-                        .filter(voter -> !silent.contains(voter))
+                        .filter(voter -> !unreachable.contains(voter))
                         .count();
-        // Voters are not asked before the first election of a strategy epoch.
-        boolean hasQuorum = group.isNew() || readyVoters >= watch.majority();
+        // The first election of a strategy epoch needs no agreement from the voters.
+        boolean hasQuorum = group.isBeforeFirstElection() || readyVoters >= planner.majority();
         return (isSetComplete && hasQuorum)
-                || nowNs - delayedSinceNs(group, silent, nowNs) >= OPENING_FACTOR * waitNs;
+                || nowNs - delayedSinceNs(group, unreachable, nowNs) >= OPENING_FACTOR * waitNs;
     }
 
-    private long delayedSinceNs(GroupRecord group, Set<NodeId> silent, long nowNs) {
+    private long delayedSinceNs(GroupRecord group, Set<NodeId> unreachable, long nowNs) {
         Delay delay = delays.get(group.group());
         if (delay == null || !delay.term().equals(group.term())) {
             delay = new Delay(group.term(), nowNs);
@@ -143,15 +163,18 @@ public final class RecoveryWait {
                     "Group {}: all reachable in-sync replicas have restarted. The election waits"
                             + " for the replicas on {} (controller.recoveryWaitMs={})",
                     group.group(),
-                    silent,
+                    unreachable,
                     TimeUnit.NANOSECONDS.toMillis(waitNs));
         }
         return delay.sinceNs();
     }
 
-    /** A missing replica may have terms that a rolled-back controller has forgotten. */
-    private Elect skipTerms(GroupRecord group, Elect elect, Heard heard) {
-        if (heard.ends().keySet().containsAll(group.members())) {
+    /**
+     * Makes the election skip terms if a replica is missing, because that replica may know terms
+     * that a rolled-back controller has lost.
+     */
+    private Elect skipTerms(GroupRecord group, Elect elect, Heard observation) {
+        if (observation.ends().keySet().containsAll(group.members())) {
             return elect;
         }
         Map<NodeId, LogEnd> ends = new TreeMap<>(elect.ends());

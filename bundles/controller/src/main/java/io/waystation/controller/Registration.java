@@ -5,50 +5,63 @@ import io.waystation.spi.mastership.ReplicaIdentity;
 import io.waystation.spi.mastership.ReplicaReport;
 
 /**
- * A replica's last start.
+ * The registration of a replica's latest incarnation.
  *
- * @param number in the order of the group's versions
- * @param start tells this life from others
- * @param report of this life
- * @param known identity of the data that was in sync, as it was last seen; the report's own when
- *     this replica is not in sync
- * @param lacksTail whether the end of that data may be lost
+ * @param number the group version at which the replica registered
+ * @param incarnation identifies the incarnation
+ * @param report the identity and log end that the incarnation reported
+ * @param trustedIdentity the last seen identity of the data that was in sync; the reported identity
+ *     if the replica is not in sync
+ * @param mayLackTail whether the tail of that data may have been lost
  */
 public record Registration(
-        long number, long start, ReplicaReport report, ReplicaIdentity known, boolean lacksTail) {
+        long number,
+        long incarnation,
+        ReplicaReport report,
+        ReplicaIdentity trustedIdentity,
+        boolean mayLackTail) {
 
-    static Registration of(long number, long start, ReplicaReport report) {
-        return new Registration(number, start, report, report.identity(), false);
+    static Registration of(long number, long incarnation, ReplicaReport report) {
+        return new Registration(number, incarnation, report, report.identity(), false);
     }
 
-    /** The first one in an era: whoever had the log that it begins with still has to have it. */
-    Registration since(Era era) {
-        boolean lacksStart = report.end().compareTo(era.start()) < 0;
-        return new Registration(number, start, report, known, lacksStart);
+    /**
+     * Adapts a first registration to a strategy epoch: a replica whose log ends before the epoch's
+     * start has lost its tail.
+     */
+    Registration inEpoch(Era epoch) {
+        boolean lacksStart = report.end().compareTo(epoch.start()) < 0;
+        return new Registration(number, incarnation, report, trustedIdentity, lacksStart);
     }
 
-    /** The next life of a replica whose data counts as in sync. */
-    Registration next(long newNumber, long newStart, ReplicaReport newReport) {
+    /**
+     * Returns the registration for the next incarnation of a replica whose data counts as in sync.
+     */
+    Registration next(long newNumber, long newIncarnation, ReplicaReport newReport) {
         ReplicaIdentity identity = newReport.identity();
-        if (!identity.isSameData(known)) {
-            return new Registration(newNumber, newStart, newReport, known, lacksTail);
+        if (!identity.isSameData(trustedIdentity)) {
+            return new Registration(
+                    newNumber, newIncarnation, newReport, trustedIdentity, mayLackTail);
         }
-        boolean nowLacksTail = lacksTail || identity.mayLackTail(known);
-        return new Registration(newNumber, newStart, newReport, identity, nowLacksTail);
+        boolean nowLacksTail = mayLackTail || identity.mayLackTail(trustedIdentity);
+        return new Registration(newNumber, newIncarnation, newReport, identity, nowLacksTail);
     }
 
-    /** What it has now is what counts. */
+    /** Returns a copy that treats the replica's current data as complete. */
     Registration trusted() {
-        return of(number, start, report);
+        return of(number, incarnation, report);
     }
 
-    /** Whether the data that was in sync is there, though perhaps not to its end. */
-    boolean isBack() {
-        return report.identity().isSameData(known);
+    /**
+     * Returns whether the replica still has the data directory that was in sync, although its tail
+     * may be lost.
+     */
+    boolean hasSameData() {
+        return report.identity().isSameData(trustedIdentity);
     }
 
-    /** Whether it has every entry that it had when it was in sync. */
-    boolean isWhole() {
-        return isBack() && !lacksTail;
+    /** Returns whether the replica still has every entry that it had when it was in sync. */
+    boolean isComplete() {
+        return hasSameData() && !mayLackTail;
     }
 }

@@ -5,15 +5,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes a new revision of the configuration document. What is in it was checked by whoever asks:
- * voters of different versions must come to the same.
+ * A command that creates a new revision of the configuration document. The sender validates the
+ * values, because voters of different releases must reach the same result.
  *
- * @param request random; tells whose revision it became
- * @param author for people
- * @param timeMs wall time of whoever asks, since 1970
- * @param expectedRevision that was looked at; with another one it comes to nothing
- * @param rollsBackTo a revision whose content this is again; {@link Revision#NONE} for none
- * @param values all of the new content
+ * @param request a random id by which the sender recognizes its own revision
+ * @param author the name shown in the history
+ * @param timeMs the sender's wall-clock time, in milliseconds since the epoch
+ * @param expectedRevision the revision that the sender read; at any other revision the command has
+ *     no effect
+ * @param rollsBackTo the revision whose values are restored, or {@link Revision#NONE}
+ * @param values the complete new content
  */
 public record ReplaceConfiguration(
         long request,

@@ -7,12 +7,12 @@ import io.waystation.spi.mastership.LogEnd;
 import java.util.Map;
 
 /**
- * What a replica last said of itself.
+ * The status that a replica last reported.
  *
- * @param version of the decision that it knows
- * @param options of its group that it obeys, by name: its node's own, and over them those of the
- *     configuration document that it knows
- * @param end of its log; in a self-electing group, empty while the group has a master
+ * @param version the group version that the replica has applied
+ * @param options the replica's effective group options by name: its node's settings, overridden by
+ *     the configuration document as the replica last received it
+ * @param end the replica's log end; in a self-electing group, empty while the group has a master
  */
 public record ReplicaView(
         GroupName group, NodeId node, long version, Map<String, String> options, LogEnd end) {}

@@ -7,31 +7,31 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One revision of the configuration document: what it changed, and who.
+ * One revision of the configuration document, with its author and changes.
  *
- * @param number from 1
- * @param request of the command that made it
- * @param author for people
- * @param timeMs by the clock of the node where it was asked for, since 1970
- * @param rolledBackTo the revision whose content it took up again; {@link #NONE} for none
- * @param changes by key; never empty
+ * @param number the revision number, starting at 1
+ * @param requestId the request id of the command that created the revision
+ * @param author the name shown in the history
+ * @param timeMs the requesting node's wall-clock time, in milliseconds since the epoch
+ * @param rolledBackTo the revision whose values were restored, or {@link #NONE}
+ * @param changes the changes by key; never empty
  */
 public record Revision(
         long number,
-        long request,
+        long requestId,
         String author,
         long timeMs,
         long rolledBackTo,
         Map<String, Change> changes) {
 
-    /** No revision; 0 is the document before the first. */
+    /** Stands for no revision. It is negative because 0 denotes the initial, empty document. */
     public static final long NONE = -1;
 
     /**
-     * Of one value; not the same twice.
+     * The change of one value. The old and new values always differ.
      *
-     * @param before null: there was none
-     * @param after null: there is none
+     * @param before the old value, or null if the key was added
+     * @param after the new value, or null if the key was deleted
      */
     public record Change(@Nullable String before, @Nullable String after) {}
 

@@ -16,20 +16,21 @@ import java.util.Map;
  */
 public sealed interface TopologyChange {
     /**
-     * A node reports itself.
+     * Registers a node or updates its description.
      *
-     * @param seeds the groups of its settings, in their order; only undefined ones are adopted
+     * @param seeds the groups in the node's settings, in their order; only those that the topology
+     *     does not define yet are adopted
      */
     record RegisterNode(String clusterId, NodeInfo node, List<GroupDefinition> seeds)
             implements TopologyChange {}
 
-    /** A node returns its copy to a controller that has lost its data. */
+    /** Restores the topology from a node's copy after the controller has lost its data. */
     record Restore(Topology copy) implements TopologyChange {}
 
     /**
      * Creates a broker group.
      *
-     * @param options its first values in the configuration document, by option name
+     * @param options the group's initial values in the configuration document, by option name
      */
     record CreateGroup(GroupDefinition group, Map<String, String> options)
             implements TopologyChange {}
@@ -55,6 +56,9 @@ public sealed interface TopologyChange {
     /** Stops decommissioning a node. Steps that were taken are not undone. */
     record CancelDecommission(NodeId node) implements TopologyChange {}
 
-    /** Takes the decommissioning steps that have become safe. The controller leader proposes it. */
+    /**
+     * Performs the decommissioning steps that have become safe. The controller leader proposes this
+     * change.
+     */
     record ContinueDecommission() implements TopologyChange {}
 }

@@ -58,7 +58,7 @@ final class TopologyDraft {
         return Objects.requireNonNull(group);
     }
 
-    /** Returns a node that may be given replicas or a vote. */
+    /** Returns a node that may receive replicas or become a voter. */
     NodeInfo activeNode(NodeId id) {
         NodeInfo node = nodes.get(id);
         Check.input(node != null, "There is no node %s; the nodes are %s", id, nodes.keySet());
@@ -72,10 +72,12 @@ final class TopologyDraft {
 
     /** Returns the drafted topology, with a new revision if it has changed. */
     Topology topology() {
-        return at(revision).equals(before.topology()) ? before.topology() : at(revision + 1);
+        return withRevision(revision).equals(before.topology())
+                ? before.topology()
+                : withRevision(revision + 1);
     }
 
-    private Topology at(long number) {
+    private Topology withRevision(long number) {
         return new Topology(
                 number,
                 clusterId,
@@ -88,7 +90,8 @@ final class TopologyDraft {
     }
 
     /**
-     * Returns the state after the command: every defined group has a record, no deleted one has.
+     * Returns the state after the command, with a record for every defined group and none for
+     * deleted groups.
      */
     ControllerState state(ChangeTopology command) {
         Map<GroupName, GroupRecord> records = new TreeMap<>(before.groups());
@@ -114,7 +117,8 @@ final class TopologyDraft {
             return current;
         }
         // The request id only has to differ from that of the previous revision.
-        long request = current.history().isEmpty() ? 0 : current.history().getLast().request() + 1;
+        long request =
+                current.history().isEmpty() ? 0 : current.history().getLast().requestId() + 1;
         Configuration.Result result =
                 current.apply(
                         new ReplaceConfiguration(

@@ -22,7 +22,7 @@ public final class TopologyRules {
 
     private TopologyRules() {}
 
-    /** Returns why a change would be refused, or nothing if it is valid. */
+    /** Returns why a change would be refused, or empty if it is valid. */
     public static Optional<String> refusal(ControllerState state, TopologyChange change) {
         try {
             ControllerState unused = next(state, trial(state, change));
@@ -34,7 +34,7 @@ public final class TopologyRules {
 
     /** Returns whether a change is valid and already in effect. */
     public static boolean isApplied(ControllerState state, TopologyChange change) {
-        return apply(state, trial(state, change)).verdict() == Verdict.KNOWN;
+        return apply(state, trial(state, change)).verdict() == Verdict.ALREADY_APPLIED;
     }
 
     private static ChangeTopology trial(ControllerState state, TopologyChange change) {
@@ -48,7 +48,7 @@ public final class TopologyRules {
         try {
             ControllerState next = next(state, command);
             return new ControllerState.Outcome(
-                    next.equals(state) ? Verdict.KNOWN : Verdict.CONFIRMED, next);
+                    next.equals(state) ? Verdict.ALREADY_APPLIED : Verdict.CONFIRMED, next);
         } catch (WaystationException refused) {
             return new ControllerState.Outcome(Verdict.INVALID, state);
         }
@@ -97,7 +97,10 @@ public final class TopologyRules {
         }
     }
 
-    /** A copy can be ahead of the committed state only if the controller has lost its data. */
+    /**
+     * Restores a node's copy if it is ahead of the committed topology, which happens only after the
+     * controller has lost its data.
+     */
     private static void restore(TopologyDraft draft, Topology copy) {
         Topology current = draft.before.topology();
         boolean isSameCluster = current.isEmpty() || current.clusterId().equals(copy.clusterId());

@@ -1,21 +1,21 @@
 package io.waystation.controller;
 
-/** What became of a command. */
+/** The result of applying a controller command. */
 public enum Verdict {
     CONFIRMED,
-    /** It was carried out before. */
-    KNOWN,
+    /** The command has already been applied. */
+    ALREADY_APPLIED,
     GROUP_UNKNOWN,
     NOT_A_MEMBER,
-    /** Something was decided that the sender did not know of. */
+    /** The state has changed since the version on which the sender based the command. */
     STALE_VERSION,
-    /** The sender is not master in this term. */
+    /** The sender is not the master of the current term. */
     NOT_MASTER,
-    /** The candidate may lack committed entries, and nobody has permitted that. */
+    /** The candidate may lack committed entries, and no unclean election was permitted. */
     NOT_ELECTABLE,
     /**
-     * What is asked for makes no sense: an in-sync set without its master, a group without members,
-     * two voters more at once.
+     * The command is invalid, such as an in-sync set without its master, a group without members,
+     * or the addition of two voters at once.
      */
     INVALID
 }

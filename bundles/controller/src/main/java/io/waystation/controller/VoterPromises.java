@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one voter has promised to masters: to support no election of their group for a while after
- * each beat. Once it has agreed to end a decision it confirms no more beats under that decision;
- * that is kept over a restart, while promises are not: a voter that has just started supports
- * nothing until any that it may have given has run out.
+ * The voter's side of master leases. By confirming a heartbeat, the voter promises to refuse
+ * elections in that group for {@link LeaseTimes#promiseNs}. Once it has agreed to an election, it
+ * confirms no more heartbeats at that group version.
  *
- * <p>Not thread-safe. All times are the voter's monotonic ones.
+ * <p>Agreements are durable, but promises are not. A restarted voter therefore refuses all
+ * elections until any earlier promise must have expired.
+ *
+ * <p>Not thread-safe. All times come from the voter's monotonic clock.
  */
 public final class VoterPromises {
     private final LeaseTimes times;
@@ -24,8 +26,10 @@ public final class VoterPromises {
     private final Map<GroupName, Long> agreed;
 
     /**
-     * @param startedNs when this life of the voter began
-     * @param agreed what {@link #agreed} gave in the life before
+     * Creates the promises of a voter that has just started.
+     *
+     * @param startedNs when this incarnation of the voter started
+     * @param agreed the result of {@link #agreed} in the previous incarnation
      */
     public VoterPromises(LeaseTimes times, long startedNs, Map<GroupName, Long> agreed) {
         this.times = times;
@@ -34,48 +38,53 @@ public final class VoterPromises {
     }
 
     /**
-     * A master beats.
+     * Confirms a master's heartbeat if possible, and renews the lease promise.
      *
-     * @param group as this voter knows it
-     * @param term of the master, perhaps one that this voter does not know of yet
-     * @return whether the beat is confirmed, and the promise given
+     * @param group the group as this voter has applied it
+     * @param term the master's term, which may be newer than the one that this voter knows
+     * @return whether the heartbeat is confirmed and the promise was renewed
      */
     public boolean beat(GroupRecord group, NodeId master, Term term, long nowNs) {
         int order = term.compareTo(group.term());
-        boolean isNow = order == 0 && master.equals(group.master());
-        if (!(isNow || order > 0) || hasAgreed(group)) {
+        boolean isCurrentMaster = order == 0 && master.equals(group.master());
+        if (!(isCurrentMaster || order > 0) || hasAgreed(group)) {
             return false;
         }
         untilNs.put(group.group(), nowNs + times.promiseNs());
         return true;
     }
 
-    /** A master is new: until it can have beaten no other is elected in its place. */
-    public void elected(GroupName group, long nowNs) {
+    /**
+     * Gives a newly elected master a lease promise, so that it is not replaced before its first
+     * heartbeat can arrive.
+     */
+    public void onMasterElected(GroupName group, long nowNs) {
         untilNs.merge(group, nowNs + times.promiseNs(), Math::max);
     }
 
-    /** Whether no promise stands in the way of an election. */
+    /**
+     * Returns whether all lease promises for a group have expired, so that an election is allowed.
+     */
     public boolean hasRunOut(GroupName group, long nowNs) {
         long until = untilNs.getOrDefault(group, startedNs + times.promiseNs());
         return nowNs - Math.max(until, startedNs + times.promiseNs()) >= 0;
     }
 
     /**
-     * The leader asks to end the decision of a version.
+     * Handles the leader's request to agree to an election at a group version.
      *
-     * @return whether this voter agrees; then {@link #agreed} has to be durable before the leader
-     *     is told
+     * @return whether this voter agrees; if so, {@link #agreed} must be durable before the response
+     *     is sent
      */
     public boolean agree(GroupRecord group, long version, long nowNs) {
-        boolean isOver = version == group.version() && hasRunOut(group.group(), nowNs);
-        if (isOver) {
+        boolean agrees = version == group.version() && hasRunOut(group.group(), nowNs);
+        if (agrees) {
             agreed.put(group.group(), version);
         }
-        return isOver;
+        return agrees;
     }
 
-    /** The version of each group's decision that this voter has last agreed to end. */
+    /** Returns, for each group, the last version at which this voter agreed to an election. */
     public Map<GroupName, Long> agreed() {
         return Collections.unmodifiableMap(agreed);
     }

@@ -9,16 +9,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Whose promises count: a majority of these voters gives a master its lease, and a majority ends
- * it. Sets that follow each other differ in one member, so that any majority of one has a voter in
- * common with any of the next.
+ * The voters whose lease promises count. A majority of them grants a master's lease, and a majority
+ * must agree to an election. Consecutive sets differ in one member, so their majorities always
+ * intersect. Immutable.
  *
- * @param version counts the sets; 0 before the first
- * @param members of each node the number of its member of the voters' consensus: one that has lost
- *     its disk has forgotten its promises, and is another member from then on
+ * @param version increases with each change; 0 before the first set
+ * @param members each node's member number in the controller's Raft group. A node that has lost its
+ *     disk has lost its promises too, and rejoins under a new number
  */
 public record VoterSet(long version, Map<NodeId, Integer> members) {
-    /** Before the first set: nobody can promise anything. */
+    /** The empty set that precedes the first one. No lease can be granted under it. */
     public static final VoterSet NONE = new VoterSet(0, Map.of());
 
     /** The low bits of a version count ordinary changes; the high bits identify a recovery. */
@@ -36,40 +36,45 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
         return version >>> RECOVERY_SHIFT;
     }
 
-    /** In the order of their names. */
+    /** Returns the voters' nodes, sorted by name. */
     public Set<NodeId> nodes() {
         return members.keySet();
     }
 
-    /** Whether a node votes as this member, and not as one that it was before. */
+    /**
+     * Returns whether a node is a voter under this member number, rather than under another one.
+     */
     public boolean includes(NodeId node, int number) {
         return members.getOrDefault(node, -1) == number;
     }
 
-    /** How many are more than half of so many voters. */
+    /** Returns the size of a majority of the given number of voters. */
     public static int majority(int voters) {
         return voters / 2 + 1;
     }
 
-    /** These, or the first step to them where they must not follow at once. */
-    public Map<NodeId, Integer> towards(Map<NodeId, Integer> wanted) {
+    /**
+     * Returns the members after one step towards the desired ones. Only the first set is adopted in
+     * a single step.
+     */
+    public Map<NodeId, Integer> towards(Map<NodeId, Integer> desired) {
         if (version == 0) {
-            return wanted;
+            return desired;
         }
         Map<NodeId, Integer> next = new TreeMap<>(members);
-        for (Map.Entry<NodeId, Integer> voter : wanted.entrySet()) {
+        for (Map.Entry<NodeId, Integer> voter : desired.entrySet()) {
             if (next.putIfAbsent(voter.getKey(), voter.getValue()) == null) {
                 return next;
             }
         }
         members.entrySet().stream()
-                .filter(voter -> !wanted.entrySet().contains(voter))
+                .filter(voter -> !desired.entrySet().contains(voter))
                 .findFirst()
-                .ifPresent(gone -> next.remove(gone.getKey()));
+                .ifPresent(removed -> next.remove(removed.getKey()));
         return next;
     }
 
-    /** Whether these may take the place of this set. */
+    /** Returns whether the given members are a valid successor of this set. */
     boolean mayBecome(Map<NodeId, Integer> next) {
         Set<Map.Entry<NodeId, Integer>> common = new HashSet<>(members.entrySet());
         common.retainAll(next.entrySet());

@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** The configuration document: its revisions, and what groups hear of them. */
+/**
+ * Tests the revisions of the configuration document, its validation, and how options reach the
+ * groups.
+ */
 class ConfigurationTest {
     private static final String MIN = "group.g.minInSync";
     private static final String BELOW = "group.g.belowMinimum";
@@ -56,7 +59,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aRevisionTellsWhoWhenAndWhat() {
+    void revisionRecordsAuthorTimeAndChanges() {
         assertEquals(Verdict.CONFIRMED, replace(0, Map.of(MIN, "2", BELOW, "refuse")));
         assertEquals(Verdict.CONFIRMED, replace(1, Map.of(MIN, "3")));
         assertEquals(
@@ -71,7 +74,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void whatWasMadeAgainstAnotherRevisionComesToNothing() {
+    void rejectsChangeBasedOnAnotherRevision() {
         replace(0, Map.of(MIN, "3"));
         Configuration before = document();
         assertEquals(Verdict.STALE_VERSION, replace(0, Map.of(MIN, "1")));
@@ -81,24 +84,24 @@ class ConfigurationTest {
     }
 
     @Test
-    void theSameCommandAgainIsCarriedOutOnce() {
+    void appliesRepeatedCommandOnce() {
         ReplaceConfiguration command = command(0, Map.of(MIN, "3"));
         assertEquals(Verdict.CONFIRMED, apply(command));
-        assertEquals(Verdict.KNOWN, apply(command));
+        assertEquals(Verdict.ALREADY_APPLIED, apply(command));
         replace(1, Map.of());
         assertEquals(Verdict.STALE_VERSION, apply(command));
         assertEquals(2, document().revision());
     }
 
     @Test
-    void thatNothingChangesIsNoRevision() {
+    void createsNoRevisionWithoutChanges() {
         replace(0, Map.of(MIN, "3"));
         assertEquals(Verdict.INVALID, replace(1, Map.of(MIN, "3")));
         assertEquals(1, document().revision());
     }
 
     @Test
-    void knowsWhatItWasAtEachRevisionThatIsKept() {
+    void returnsValuesOfEachRetainedRevision() {
         replace(0, Map.of(MIN, "2"));
         replace(1, Map.of(MIN, "3", BELOW, "degrade"));
         replace(2, Map.of(BELOW, "degrade"));
@@ -111,7 +114,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void forgetsTheOldestRevisions() {
+    void discardsOldestRevisions() {
         int revisions = Configuration.REVISIONS_MAX + 5;
         for (int i = 0; i < revisions; i++) {
             replace(i, Map.of(MIN, String.valueOf(i)));
@@ -123,7 +126,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void keepsFewerRevisionsOfManyChangesAndAlwaysTheLast() {
+    void limitsHistoryByChangeCountButKeepsLatestRevision() {
         Map<String, String> many = new HashMap<>();
         for (int i = 0; i < Configuration.VALUES_MAX; i++) {
             many.put("key" + i, "value");
@@ -143,7 +146,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void replicasHearOfTheirGroupsOptionsByANewVersion() {
+    void optionChangeIncrementsGroupVersion() {
         apply(new GroupCommand.Configure(GROUP, List.of(A, B, C)));
         apply(new GroupCommand.Configure(new GroupName("g-2"), List.of(A)));
         ControllerState before = state;
@@ -159,20 +162,20 @@ class ConfigurationTest {
     }
 
     @Test
-    void optionsStayThroughWhatElseIsDecided() {
+    void optionsSurviveOtherGroupCommands() {
         GroupFixture fixture = GroupFixture.running();
         fixture.apply(command(0, Map.of(MIN, "3")));
         assertEquals(A, fixture.group().master());
         fixture.start(B);
         fixture.apply(new GroupCommand.PermitUnclean(GROUP, fixture.group().version(), B));
-        fixture.alter(A, Set.of(A));
+        fixture.alterInSync(A, Set.of(A));
         fixture.elect(A);
         fixture.startWiped(A);
         assertEquals(Map.of("minInSync", "3"), fixture.group().decision().options());
     }
 
     @Test
-    void whatAMasterAskedForBeforeTheOptionsChangedIsStale() {
+    void optionChangeMakesPendingMasterRequestStale() {
         GroupFixture fixture = GroupFixture.running();
         long version = fixture.group().version();
         fixture.apply(command(0, Map.of(MIN, "3")));
@@ -210,26 +213,26 @@ class ConfigurationTest {
     }
 
     @Test
-    void theCatalogueTellsWhatMayBeThere() {
+    void catalogueValidatesKeysAndValues() {
         apply(new GroupCommand.Configure(GROUP, List.of(A, B, C)));
         ConfigurationCatalogue.check(MIN, "99", state);
         ConfigurationCatalogue.check(BELOW, "degrade", state);
         ConfigurationCatalogue.check("group.g.inSyncLagMs", "3600000", state);
-        for (String wrong : List.of("0", "100", "01", "-1", "+1", "9999999999", "two", "")) {
-            refused(MIN, wrong);
+        for (String invalid : List.of("0", "100", "01", "-1", "+1", "9999999999", "two", "")) {
+            assertRefused(MIN, invalid);
         }
-        refused(BELOW, "wait");
+        assertRefused(BELOW, "wait");
         ConfigurationCatalogue.check("group.g.members", "a+b.1+c_2", state);
-        for (String wrong : List.of("", "a+", "a+a", "a,b")) {
-            refused("group.g.members", wrong);
+        for (String invalid : List.of("", "a+", "a+a", "a,b")) {
+            assertRefused("group.g.members", invalid);
         }
-        refused("group.g.colour", "red");
-        refused("group.other.minInSync", "2");
-        refused("groups.g.minInSync", "2");
+        assertRefused("group.g.colour", "red");
+        assertRefused("group.other.minInSync", "2");
+        assertRefused("groups.g.minInSync", "2");
     }
 
     @Test
-    void aDrainedNodeIsMasterOnlyWhileNobodyElseHasAll() {
+    void electsDrainedNodeOnlyWithoutOtherInSyncReplica() {
         GroupFixture fixture = GroupFixture.running();
         Map<String, String> drained = Map.of(Configuration.drainedKey("b"), "true");
         assertEquals(Verdict.CONFIRMED, fixture.apply(command(0, drained)));
@@ -238,10 +241,10 @@ class ConfigurationTest {
         assertEquals(Verdict.NOT_ELECTABLE, fixture.apply(handOver(fixture, B)));
         assertEquals(Verdict.CONFIRMED, fixture.apply(handOver(fixture, C)));
         assertEquals(Verdict.CONFIRMED, fixture.elect(A));
-        fixture.alter(A, Set.of(A, B));
+        fixture.alterInSync(A, Set.of(A, B));
         fixture.startWiped(A);
         assertEquals(Verdict.CONFIRMED, fixture.elect(B));
-        fixture.alter(B, Set.of(A, B, C));
+        fixture.alterInSync(B, Set.of(A, B, C));
         assertEquals(Verdict.CONFIRMED, fixture.apply(command(1, Map.of())));
         assertEquals(Verdict.CONFIRMED, fixture.elect(B));
     }
@@ -258,7 +261,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void whoShallLeaveHandsOverFirstAndLeavesTheSetWithItsReplica() {
+    void removedMasterHandsOverFirstAndLeavesInSyncSet() {
         GroupFixture fixture = GroupFixture.running();
         GroupCommand without = new GroupCommand.Configure(GROUP, List.of(B, C));
         fixture.apply(command(0, Map.of(Configuration.key(GROUP, Configuration.MEMBERS), "b+c")));
@@ -274,27 +277,27 @@ class ConfigurationTest {
                 fixture.apply(new GroupCommand.Configure(GROUP, List.of(B, C, A))));
         assertEquals(Verdict.CONFIRMED, fixture.startWiped(A));
         assertEquals(Set.of(B, C), fixture.group().inSync());
-        assertEquals(Verdict.CONFIRMED, fixture.alter(B, Set.of(A, B, C)));
+        assertEquals(Verdict.CONFIRMED, fixture.alterInSync(B, Set.of(A, B, C)));
     }
 
     @Test
     void onlyANodeWithAReplicaCanBeDrained() {
         apply(new GroupCommand.Configure(GROUP, List.of(A, B, C)));
         ConfigurationCatalogue.check(Configuration.drainedKey("b"), "true", state);
-        refused(Configuration.drainedKey("b"), "false");
-        refused(Configuration.drainedKey("other"), "true");
+        assertRefused(Configuration.drainedKey("b"), "false");
+        assertRefused(Configuration.drainedKey("other"), "true");
     }
 
     @Test
     void oneToFiveNodesCanVote() {
         ConfigurationCatalogue.check(Configuration.VOTERS, "a+b+c+d+e", state);
-        refused(Configuration.VOTERS, "a+b+c+d+e+f");
-        refused(Configuration.VOTERS, "a+a");
-        refused(Configuration.VOTERS, "");
+        assertRefused(Configuration.VOTERS, "a+b+c+d+e+f");
+        assertRefused(Configuration.VOTERS, "a+a");
+        assertRefused(Configuration.VOTERS, "");
     }
 
     @Test
-    void retentionIsAWholeNumberAndZeroIsNoBound() {
+    void retentionAcceptsOnlyNonNegativeIntegersInRange() {
         apply(new GroupCommand.Configure(GROUP, List.of(A)));
         String hours = Configuration.key(GROUP, GroupOptions.RETENTION_HOURS);
         String bytes = Configuration.key(GROUP, GroupOptions.RETENTION_BYTES);
@@ -303,15 +306,15 @@ class ConfigurationTest {
         }
         ConfigurationCatalogue.check(bytes, "1000000000000000", state);
         for (String value : List.of("", "-1", "01", "1.5", "500001", "9".repeat(30))) {
-            refused(hours, value);
+            assertRefused(hours, value);
         }
-        refused(bytes, "1000000000000001");
-        refused(hours, "3d");
+        assertRefused(bytes, "1000000000000001");
+        assertRefused(hours, "3d");
         assertEquals("72", ConfigurationCatalogue.normalize(hours, "3d"));
     }
 
     @Test
-    void saysWhereTheClientsOfAZoneAre() {
+    void storesAndValidatesZoneNetworks() {
         String west = Configuration.networksKey("West");
         for (List<String> networks :
                 List.of(List.of("10.2.0.0/16", "2001:db8::/33"), List.<String>of())) {
@@ -322,13 +325,13 @@ class ConfigurationTest {
                     new Configuration(Map.of(west, value, MIN, "2"), List.of()).networks());
         }
         assertTrue(refusal(west, "10.2.0.0/33", state).contains("'10.2.0.0/33'"));
-        refused(west, "10.2.0.0/16+");
-        refused(west, "east@10.2.0.0/16");
-        refused("zone.West.networks", "10.2.0.0/16");
+        assertRefused(west, "10.2.0.0/16+");
+        assertRefused(west, "east@10.2.0.0/16");
+        assertRefused("zone.West.networks", "10.2.0.0/16");
     }
 
     @Test
-    void raftWantsEveryReplicaToForceWhatItCallsDurable() {
+    void raftRequiresFsyncOnEveryReplica() {
         GroupFixture fixture = GroupFixture.running();
         String key = Configuration.key(GROUP, GroupOptions.STRATEGY);
         for (String strategy : List.of("sync", "async", "raft")) {
@@ -339,7 +342,7 @@ class ConfigurationTest {
         assertTrue(refusal(key, "raft", fixture.state()).contains("node c"));
     }
 
-    private void refused(String key, String value) {
+    private void assertRefused(String key, String value) {
         assertFalse(refusal(key, value, state).isEmpty());
     }
 

@@ -27,12 +27,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The rules of mastership, one by one. */
+/** Tests the rules for elections, in-sync sets, members and voters. */
 class ControllerStateTest {
     private final GroupFixture group = GroupFixture.running();
 
     @Test
-    void electsNobodyInANewGroupBeforeAllHaveReported() {
+    void firstElectionWaitsForAllMembersToRegister() {
         GroupFixture fresh = new GroupFixture();
         fresh.start(A);
         fresh.start(B);
@@ -44,7 +44,7 @@ class ControllerStateTest {
     }
 
     @Test
-    void adoptsAGroupByItsLongestLogUnderATermAboveAll() {
+    void adoptsGroupByElectingLongestLogInHigherTerm() {
         GroupFixture adopted = new GroupFixture();
         adopted.end(A, Term.of(0, 2, 9), 50);
         adopted.end(B, Term.of(0, 3, 4), 20);
@@ -60,7 +60,7 @@ class ControllerStateTest {
     }
 
     @Test
-    void adoptsWithoutAReplicaOnlyByOrder() {
+    void adoptsGroupWithMissingReplicaOnlyByUncleanElection() {
         GroupFixture adopted = new GroupFixture();
         adopted.end(A, Term.of(0, 0, 9), 50);
         adopted.start(A);
@@ -72,7 +72,7 @@ class ControllerStateTest {
 
     @Test
     void electsOnlyFromTheInSyncSet() {
-        group.alter(A, Set.of(A, B));
+        group.alterInSync(A, Set.of(A, B));
         assertEquals(Verdict.NOT_ELECTABLE, group.elect(C));
         assertEquals(Verdict.NOT_ELECTABLE, group.elect(C, true, Set.of(C)));
         assertEquals(Verdict.CONFIRMED, group.elect(B));
@@ -82,8 +82,8 @@ class ControllerStateTest {
     }
 
     @Test
-    void electsUncleanOnceWhenPermitted() {
-        group.alter(A, Set.of(A));
+    void permissionAllowsOneUncleanElection() {
+        group.alterInSync(A, Set.of(A));
         permit(group, C);
         assertEquals(Verdict.CONFIRMED, group.elect(C, true, Set.of(C)));
         assertEquals(Term.of(0, 1, 2), group.group().term());
@@ -92,8 +92,8 @@ class ControllerStateTest {
     }
 
     @Test
-    void anUncleanElectionIsOfTheReplicaThatWasPermitted() {
-        group.alter(A, Set.of(A));
+    void uncleanElectionAcceptsOnlyPermittedCandidate() {
+        group.alterInSync(A, Set.of(A));
         permit(group, C);
         assertEquals(Verdict.NOT_ELECTABLE, group.elect(B, true, Set.of(B, C)));
         group.start(B);
@@ -101,10 +101,10 @@ class ControllerStateTest {
     }
 
     @Test
-    void aMasterThatMayLackSomethingWritesBehindAllThatWasLost() {
+    void uncleanMasterContinuesAfterReservedPositions() {
         Reach before = group.group().reach();
         assertEquals(new Reach(0, Reaches.HEADROOM), before);
-        group.alter(A, Set.of(A));
+        group.alterInSync(A, Set.of(A));
         permit(group, C);
         group.elect(C, true, Set.of(C));
         Reach after = group.group().reach();
@@ -115,7 +115,7 @@ class ControllerStateTest {
     }
 
     @Test
-    void forgetsAPermissionThatAnElectionDidNotNeed() {
+    void cleanElectionRevokesUncleanPermission() {
         permit(group, C);
         assertEquals(Verdict.CONFIRMED, group.elect(B, true, Set.of(B)));
         assertEquals(0, group.group().term().generation());
@@ -123,15 +123,15 @@ class ControllerStateTest {
     }
 
     @Test
-    void remembersWhatIsToldOfAnElectionOnceAndInAnyOrder() {
+    void mergesElectionReportsIdempotentlyInAnyOrder() {
         Term term = Term.of(0, 0, 7);
-        Election cut = Election.cutOff(term, C, 12);
-        Election stopped = Election.because(term, Cause.STOPPED);
-        Election elected = Election.seen(term, new Times(1, 2, 3, 0), new Votes(2, 3));
+        Election truncation = Election.cutOff(term, C, 12);
+        Election stopped = Election.causedBy(term, Cause.STOPPED);
+        Election elected = Election.observed(term, new Times(1, 2, 3, 0), new Votes(2, 3));
         Election served = Election.served(term, A, Cause.UNKNOWN, new Times(0, 0, 0, 4));
-        for (Election told : List.of(cut, stopped, elected, served)) {
-            assertEquals(Verdict.CONFIRMED, group.apply(new NoteElection(GROUP, told)));
-            assertEquals(Verdict.KNOWN, group.apply(new NoteElection(GROUP, told)));
+        for (Election report : List.of(truncation, stopped, elected, served)) {
+            assertEquals(Verdict.CONFIRMED, group.apply(new NoteElection(GROUP, report)));
+            assertEquals(Verdict.ALREADY_APPLIED, group.apply(new NoteElection(GROUP, report)));
         }
         assertEquals(
                 new Election(
@@ -149,16 +149,16 @@ class ControllerStateTest {
     }
 
     @Test
-    void remembersWhyThereWasAnotherMaster() {
+    void recordsCauseOfEachElection() {
         assertEquals(Cause.FIRST, lastElection().cause());
-        group.alter(A, Set.of(A, B, C));
+        group.alterInSync(A, Set.of(A, B, C));
         assertEquals(Verdict.CONFIRMED, group.elect(B));
         assertEquals(Cause.LOST, lastElection().cause());
         assertEquals(B, lastElection().master());
-        GroupRecord now = group.group();
-        assertEquals(Verdict.CONFIRMED, handOver(group, B, now.term(), now.version(), A));
+        GroupRecord current = group.group();
+        assertEquals(Verdict.CONFIRMED, handOver(group, B, current.term(), current.version(), A));
         assertEquals(Cause.HANDED_OVER, lastElection().cause());
-        group.alter(A, Set.of(A));
+        group.alterInSync(A, Set.of(A));
         permit(group, C);
         assertEquals(Verdict.CONFIRMED, group.elect(C, true, Set.of(C)));
         assertEquals(Cause.LOST_MESSAGES, lastElection().cause());
@@ -170,7 +170,7 @@ class ControllerStateTest {
             Verdict unused =
                     group.apply(
                             new NoteElection(
-                                    GROUP, Election.because(Term.of(0, 0, i), Cause.LOST)));
+                                    GROUP, Election.causedBy(Term.of(0, 0, i), Cause.LOST)));
         }
         List<Election> kept = group.state().elections().of(GROUP);
         assertEquals(Elections.KEPT_MAX, kept.size());
@@ -179,7 +179,7 @@ class ControllerStateTest {
     }
 
     @Test
-    void refusesAVersionThatIsPast() {
+    void refusesStaleVersion() {
         long before = group.group().version();
         group.start(C);
         assertEquals(
@@ -198,8 +198,8 @@ class ControllerStateTest {
     }
 
     @Test
-    void refusesWhoIsNotMasterInThisTerm() {
-        assertEquals(Verdict.NOT_MASTER, group.alter(B, Set.of(B)));
+    void refusesInSyncChangeFromNonMasterOrStaleTerm() {
+        assertEquals(Verdict.NOT_MASTER, group.alterInSync(B, Set.of(B)));
         Term past = group.group().term();
         group.elect(B);
         assertEquals(
@@ -215,45 +215,45 @@ class ControllerStateTest {
     }
 
     @Test
-    void refusesASetWithoutItsMasterOrWithStrangers() {
-        assertEquals(Verdict.INVALID, group.alter(A, Set.of(B, C)));
-        assertEquals(Verdict.INVALID, group.alter(A, Set.of(A, new NodeId("x"))));
+    void refusesInSyncSetWithoutMasterOrWithNonMembers() {
+        assertEquals(Verdict.INVALID, group.alterInSync(A, Set.of(B, C)));
+        assertEquals(Verdict.INVALID, group.alterInSync(A, Set.of(A, new NodeId("x"))));
         assertEquals(
                 Verdict.NOT_A_MEMBER,
                 group.start(new NodeId("x"), GroupFixture.identity(new NodeId("x"))));
     }
 
     @Test
-    void endsAMastershipWithItsLife() {
+    void masterRestartEndsMastership() {
         group.start(A);
         assertNull(group.group().master());
         assertEquals(Set.of(A, B, C), group.group().inSync());
-        assertEquals(Verdict.NOT_MASTER, group.alter(A, Set.of(A)));
+        assertEquals(Verdict.NOT_MASTER, group.alterInSync(A, Set.of(A)));
         assertEquals(Verdict.CONFIRMED, group.elect(A));
         assertEquals(Term.of(0, 0, 2), group.group().term());
     }
 
     @Test
-    void takesTheSameStartOnce() {
+    void registersEachIncarnationOnce() {
         GroupRecord before = group.group();
         Registration last = Objects.requireNonNull(before.registrations().get(B));
-        GroupCommand again = new GroupCommand.Register(GROUP, B, last.start(), last.report());
-        assertEquals(Verdict.KNOWN, group.apply(again));
+        GroupCommand again = new GroupCommand.Register(GROUP, B, last.incarnation(), last.report());
+        assertEquals(Verdict.ALREADY_APPLIED, group.apply(again));
         assertEquals(before, group.group());
     }
 
     @Test
-    void aWipedReplicaLeavesTheSetUntilTheMasterTakesItBack() {
+    void wipedReplicaLeavesInSyncSetUntilMasterAddsIt() {
         group.startWiped(B);
         assertEquals(Set.of(A, C), group.group().inSync());
         assertEquals(Verdict.NOT_ELECTABLE, group.elect(B));
-        assertEquals(Verdict.CONFIRMED, group.alter(A, Set.of(A, B, C)));
+        assertEquals(Verdict.CONFIRMED, group.alterInSync(A, Set.of(A, B, C)));
         assertEquals(Verdict.CONFIRMED, group.elect(B));
     }
 
     @Test
-    void theLastOfTheSetIsNotReplacedByAnEmptyDisk() {
-        group.alter(A, Set.of(A));
+    void doesNotElectLastInSyncReplicaWithEmptyDisk() {
+        group.alterInSync(A, Set.of(A));
         group.startWiped(A);
         assertEquals(Phase.IN_DOUBT, group.group().phase());
         assertEquals(Verdict.NOT_ELECTABLE, group.elect(A));
@@ -263,9 +263,10 @@ class ControllerStateTest {
     }
 
     @Test
-    void aPowerCutUnderFlushAsyncCostsTheSet() {
+    void powerCutUnderAsyncFlushRemovesReplicaFromInSyncSet() {
         group.startAfterPowerCut(B, "boot-2");
-        assertEquals(Set.of(A, B, C), group.group().inSync(), "it did force before");
+        assertEquals(
+                Set.of(A, B, C), group.group().inSync(), "the previous incarnation used fsync");
         group.startAfterPowerCut(B, "boot-2");
         assertEquals(Set.of(A, B, C), group.group().inSync(), "only the process was killed");
         group.startAfterPowerCut(B, "boot-3");
@@ -273,7 +274,7 @@ class ControllerStateTest {
     }
 
     @Test
-    void afterAPowerCutOfAllTheLongestLogWinsWhenAllAreBack() {
+    void electsLongestLogOnceAllReturnFromPowerCut() {
         for (NodeId node : List.of(A, B, C)) {
             group.startAfterPowerCut(node, "boot-1");
         }
@@ -295,8 +296,8 @@ class ControllerStateTest {
     }
 
     @Test
-    void aTailThatWasLostStaysLostOverACleanRestart() {
-        group.alter(A, Set.of(A));
+    void cleanRestartDoesNotClearPossibleTailLoss() {
+        group.alterInSync(A, Set.of(A));
         group.startAfterPowerCut(A, "boot-1");
         group.startAfterPowerCut(A, "boot-2");
         group.start(A, new ReplicaIdentity("a-data", "a-disk", "boot-2", true, false));
@@ -306,24 +307,25 @@ class ControllerStateTest {
     }
 
     @Test
-    void changesMembersButNeverTakesTheMaster() {
+    void changesMembersButNeverRemovesMaster() {
         NodeId d = new NodeId("d");
         assertEquals(Verdict.INVALID, configure(List.of(B, C)));
         assertEquals(Verdict.INVALID, configure(List.of()));
         assertEquals(Verdict.CONFIRMED, configure(List.of(A, B, C, d)));
-        assertEquals(Verdict.INVALID, group.alter(A, Set.of(A, B, C, d)), "it has not reported");
+        assertEquals(
+                Verdict.INVALID, group.alterInSync(A, Set.of(A, B, C, d)), "it has not reported");
         group.start(d, GroupFixture.identity(d));
-        assertEquals(Verdict.CONFIRMED, group.alter(A, Set.of(A, B, d)));
+        assertEquals(Verdict.CONFIRMED, group.alterInSync(A, Set.of(A, B, d)));
         assertEquals(Verdict.CONFIRMED, configure(List.of(A, B, d)));
         assertFalse(group.group().registrations().containsKey(C));
-        assertEquals(Verdict.KNOWN, configure(List.of(A, B, d)));
+        assertEquals(Verdict.ALREADY_APPLIED, configure(List.of(A, B, d)));
         assertEquals(Verdict.INVALID, configure(List.of(A, A, B, d)));
         assertEquals(Verdict.CONFIRMED, configure(List.of(A, d)));
         assertEquals(Set.of(A, d), group.group().inSync());
     }
 
     @Test
-    void knowsNothingOfOtherGroups() {
+    void refusesUnknownGroupAndGroupWithoutMembers() {
         assertEquals(
                 Verdict.GROUP_UNKNOWN,
                 ControllerState.EMPTY.apply(new GroupCommand.Reaffirm(GROUP, 1)).verdict());
@@ -339,14 +341,16 @@ class ControllerStateTest {
         return group.apply(new GroupCommand.Configure(GROUP, members));
     }
 
-    private static void permit(GroupFixture of, NodeId candidate) {
+    private static void permit(GroupFixture fixture, NodeId candidate) {
         assertEquals(
                 Verdict.CONFIRMED,
-                of.apply(new GroupCommand.PermitUnclean(GROUP, of.group().version(), candidate)));
+                fixture.apply(
+                        new GroupCommand.PermitUnclean(
+                                GROUP, fixture.group().version(), candidate)));
     }
 
     @Test
-    void aMasterHandsOverToOneThatIsInSync() {
+    void masterHandsOverToInSyncReplica() {
         GroupFixture group = GroupFixture.running();
         long version = group.group().version();
         Term term = group.group().term();
@@ -358,9 +362,9 @@ class ControllerStateTest {
     }
 
     @Test
-    void onlyAMasterHandsOverAndOnlyWhatItKnows() {
+    void handOverRequiresMasterCurrentVersionAndInSyncCandidate() {
         GroupFixture group = GroupFixture.running();
-        group.alter(A, Set.of(A, B));
+        group.alterInSync(A, Set.of(A, B));
         long version = group.group().version();
         Term term = group.group().term();
         assertEquals(Verdict.NOT_MASTER, handOver(group, B, term, version, C));
@@ -370,12 +374,12 @@ class ControllerStateTest {
     }
 
     @Test
-    void votersChangeOneAtATimeAndEndWhatWasAgreedBefore() {
+    void votersChangeOneAtATimeAndInvalidateAgreements() {
         ControllerState first = GroupFixture.running().state();
         ControllerState one = change(first, 0, Map.of(A, 0, B, 0, C, 0));
         assertEquals(new VoterSet(1, Map.of(A, 0, B, 0, C, 0)), one.voters());
         assertEquals(Verdict.STALE_VERSION, verdict(one, 0, Map.of(A, 0, B, 0)));
-        assertEquals(Verdict.INVALID, verdict(one, 1, Map.of(A, 0)), "two less");
+        assertEquals(Verdict.INVALID, verdict(one, 1, Map.of(A, 0)), "removes two voters");
         assertEquals(Verdict.INVALID, verdict(one, 1, Map.of(A, 0, B, 0, C, 1)), "another disk");
         assertEquals(Verdict.INVALID, verdict(one, 1, one.voters().members()));
         ControllerState two = change(one, 1, Map.of(A, 0, B, 0));

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** A group of three, a, b and c, and what its nodes and the leader of the voters say. */
+/**
+ * A controller state with one group of the replicas a, b and c, and methods that apply the commands
+ * of its nodes and of the controller leader.
+ */
 final class GroupFixture {
     static final GroupName GROUP = new GroupName("g");
     static final NodeId A = new NodeId("a");
@@ -24,20 +27,20 @@ final class GroupFixture {
 
     private ControllerState state = ControllerState.EMPTY;
     private final Map<NodeId, LogEnd> ends = new HashMap<>();
-    private long lastStart;
+    private long lastIncarnation;
 
     GroupFixture() {
         assertEquals(Verdict.CONFIRMED, apply(new GroupCommand.Configure(GROUP, List.of(A, B, C))));
     }
 
-    /** The three are new; a is master, and all are in sync. */
+    /** Returns a newly started group in which a is master and all three replicas are in sync. */
     static GroupFixture running() {
         GroupFixture group = new GroupFixture();
         group.start(A);
         group.start(B);
         group.start(C);
         assertEquals(Verdict.CONFIRMED, group.elect(A));
-        assertEquals(Verdict.CONFIRMED, group.alter(A, Set.of(A, B, C)));
+        assertEquals(Verdict.CONFIRMED, group.alterInSync(A, Set.of(A, B, C)));
         return group;
     }
 
@@ -59,7 +62,7 @@ final class GroupFixture {
         return new ReplicaIdentity(node + "-data", node + "-disk", "boot-1", true, true);
     }
 
-    /** A clean start with the same data. */
+    /** Registers a replica after a clean restart with the same data. */
     Verdict start(NodeId node) {
         return start(node, identity(node));
     }
@@ -68,17 +71,20 @@ final class GroupFixture {
         LogEnd end = ends.getOrDefault(node, LogEnd.EMPTY);
         return apply(
                 new GroupCommand.Register(
-                        GROUP, node, ++lastStart, new ReplicaReport(identity, end)));
+                        GROUP, node, ++lastIncarnation, new ReplicaReport(identity, end)));
     }
 
-    /** Its disk was replaced: nothing of what it had is there. */
+    /** Registers a replica whose disk was replaced with an empty one. */
     Verdict startWiped(NodeId node) {
         ends.put(node, LogEnd.EMPTY);
         return start(
                 node, new ReplicaIdentity(node + "-new", node + "-disk", "boot-1", false, true));
     }
 
-    /** The power went under flush async. */
+    /**
+     * Registers a replica that runs with {@code store.flush=async} after an unclean stop. A new
+     * boot id indicates a power cut.
+     */
     Verdict startAfterPowerCut(NodeId node, String boot) {
         return start(node, new ReplicaIdentity(node + "-data", node + "-disk", boot, false, false));
     }
@@ -87,13 +93,13 @@ final class GroupFixture {
         ends.put(node, new LogEnd(index, term, index * 100));
     }
 
-    Verdict alter(NodeId master, Set<NodeId> inSync) {
+    Verdict alterInSync(NodeId master, Set<NodeId> inSync) {
         return apply(
                 new GroupCommand.AlterInSync(
                         GROUP, master, group().term(), group().version(), inSync));
     }
 
-    /** The first revision of the configuration document. */
+    /** Drains a node. This must be the first revision of the configuration document. */
     void drain(NodeId node) {
         Map<String, String> values = Map.of(Configuration.drainedKey(node.value()), "true");
         assertEquals(
@@ -105,8 +111,10 @@ final class GroupFixture {
     }
 
     Verdict elect(NodeId candidate, boolean isUnclean, Set<NodeId> reachable) {
-        Map<NodeId, LogEnd> heard = new HashMap<>();
-        reachable.forEach(node -> heard.put(node, ends.getOrDefault(node, LogEnd.EMPTY)));
-        return apply(new GroupCommand.Elect(GROUP, group().version(), candidate, heard, isUnclean));
+        Map<NodeId, LogEnd> reachableEnds = new HashMap<>();
+        reachable.forEach(node -> reachableEnds.put(node, ends.getOrDefault(node, LogEnd.EMPTY)));
+        return apply(
+                new GroupCommand.Elect(
+                        GROUP, group().version(), candidate, reachableEnds, isUnclean));
     }
 }

@@ -13,9 +13,9 @@ class KeyValuesTest {
             new ChangeKeyValues(7, 0, Map.of("a", "secret", "b", "2"));
 
     @Test
-    void carriesOutAChangeOnceAndOnlyOfWhatWasSeen() {
+    void appliesChangeOnceAndOnlyAtExpectedRevision() {
         KeyValues first = confirmed(KeyValues.EMPTY, FIRST);
-        assertEquals(Verdict.KNOWN, first.apply(FIRST).verdict());
+        assertEquals(Verdict.ALREADY_APPLIED, first.apply(FIRST).verdict());
         ChangeKeyValues late = new ChangeKeyValues(8, 0, Map.of("a", "3"));
         assertEquals(Verdict.STALE_VERSION, first.apply(late).verdict());
         ChangeKeyValues next = new ChangeKeyValues(9, 1, Map.of("a", ""));
@@ -28,12 +28,12 @@ class KeyValuesTest {
     }
 
     @Test
-    void takesNoMoreThanVotersCanTell() {
+    void enforcesSizeLimits() {
         KeyValues full = KeyValues.EMPTY;
         for (int i = 0; i < KeyValues.VALUES_MAX; i++) {
             full = confirmed(full, new ChangeKeyValues(i, i, Map.of("key" + i, "x")));
         }
-        assertEquals(KeyValues.RECENT_MAX, full.recent().size());
+        assertEquals(KeyValues.RECENT_MAX, full.recentRequestIds().size());
         ChangeKeyValues more = new ChangeKeyValues(-1, full.revision(), Map.of("more", "x"));
         assertEquals(Verdict.INVALID, full.apply(more).verdict());
         String tooLong = "x".repeat(KeyValues.VALUE_CHARS_MAX + 1);
@@ -41,9 +41,9 @@ class KeyValuesTest {
         assertEquals(Verdict.INVALID, full.apply(longer).verdict());
     }
 
-    /** A password's hash is no more for a log than the password. */
+    /** Password hashes must stay out of logs, just like passwords. */
     @Test
-    void tellsNoValueInALog() {
+    void toStringOmitsValues() {
         assertFalse((FIRST + "" + confirmed(KeyValues.EMPTY, FIRST)).contains("secret"));
     }
 

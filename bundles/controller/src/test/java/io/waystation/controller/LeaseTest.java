@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 import java.util.Set;
 
-/** Both ends of a lease: the master's, and one voter's. */
+/** Tests the master's and the voter's side of a lease. */
 class LeaseTest {
     private static final LeaseTimes TIMES = new LeaseTimes(1000, 100, 100);
     private static final NodeId V1 = new NodeId("v1");
@@ -29,7 +29,7 @@ class LeaseTest {
     private final VoterPromises voter = new VoterPromises(TIMES, 0, Map.of());
 
     @Test
-    void countsFromTheSendTimeOfABeatThatAMajorityConfirmed() {
+    void leaseStartsAtSendTimeOfHeartbeatConfirmedByMajority() {
         lease.send(1, at(50), 0);
         lease.confirm(1, V1);
         lease.confirm(1, V1);
@@ -40,7 +40,7 @@ class LeaseTest {
     }
 
     @Test
-    void doesNotAddUpConfirmationsOfDifferentBeats() {
+    void doesNotCombineConfirmationsOfDifferentHeartbeats() {
         lease.send(1, at(0), 0);
         lease.send(2, at(100), 0);
         lease.confirm(1, V1);
@@ -49,7 +49,7 @@ class LeaseTest {
     }
 
     @Test
-    void anOldBeatDoesNotShortenIt() {
+    void oldHeartbeatDoesNotShortenLease() {
         lease.send(1, at(0), 0);
         lease.send(2, at(100), 0);
         confirm(2);
@@ -58,12 +58,12 @@ class LeaseTest {
     }
 
     @Test
-    void onlyBeatsOfThePresentSetOfVotersRenewIt() {
+    void onlyCurrentVoterSetRenewsLease() {
         lease.send(1, at(0), 0);
         confirm(1);
         lease.send(2, at(100), 0);
         lease.confirm(2, V1);
-        lease.change(Set.of(V1, V2));
+        lease.changeVoters(Set.of(V1, V2));
         lease.confirm(2, V2);
         assertEquals(1000, lease.untilNs(at(200)), "as before");
         lease.send(3, at(200), 0);
@@ -84,7 +84,7 @@ class LeaseTest {
     }
 
     @Test
-    void aBeatSentBeforeAJumpGivesNoLeaseAfterIt() {
+    void heartbeatSentBeforeClockJumpGrantsNoLease() {
         lease.send(1, at(0), 0);
         lease.send(2, new Moment(100, 5100), 0);
         confirm(1);
@@ -103,25 +103,25 @@ class LeaseTest {
     }
 
     @Test
-    void aNewMasterHasAsLongToBeatFirst() {
+    void newMasterGetsPromiseBeforeFirstHeartbeat() {
         assertTrue(voter.hasRunOut(GROUP, 5000));
-        voter.elected(GROUP, 5000);
+        voter.onMasterElected(GROUP, 5000);
         assertFalse(voter.agree(group.group(), group.group().version(), 6099));
         assertTrue(voter.hasRunOut(GROUP, 6100));
         assertTrue(voter.beat(group.group(), A, group.group().term(), 6000));
-        voter.elected(GROUP, 5500);
+        voter.onMasterElected(GROUP, 5500);
         assertFalse(voter.hasRunOut(GROUP, 7099), "no promise is shortened");
     }
 
     @Test
-    void aVoterThatHasJustStartedSupportsNothing() {
+    void restartedVoterRefusesElectionsUntilPromisesExpire() {
         VoterPromises restarted = new VoterPromises(TIMES, 700, Map.of());
         assertFalse(restarted.hasRunOut(GROUP, 1799));
         assertTrue(restarted.hasRunOut(GROUP, 1800));
     }
 
     @Test
-    void aVoterConfirmsNoBeatUnderWhatItAgreedToEnd() {
+    void voterConfirmsNoHeartbeatAfterAgreeingToElection() {
         long version = group.group().version();
         assertTrue(voter.agree(group.group(), version, 2000));
         assertFalse(voter.beat(group.group(), A, group.group().term(), 2001));
@@ -132,7 +132,7 @@ class LeaseTest {
     }
 
     @Test
-    void aVoterAgreesOnlyToTheEndOfWhatItKnows() {
+    void voterAgreesOnlyAtItsCurrentGroupVersion() {
         assertFalse(voter.agree(group.group(), group.group().version() + 1, 2000));
         assertFalse(voter.agree(group.group(), group.group().version() - 1, 2000));
     }
@@ -142,7 +142,7 @@ class LeaseTest {
         assertFalse(voter.beat(group.group(), B, group.group().term(), 0));
         assertTrue(
                 voter.beat(group.group(), B, group.group().term().next(), 0),
-                "elected, and not known here yet");
+                "this voter has not applied the election yet");
         group.elect(C);
         assertFalse(voter.beat(group.group(), A, GroupFixture.running().group().term(), 0));
         assertTrue(voter.beat(group.group(), C, group.group().term(), 0));
@@ -152,8 +152,8 @@ class LeaseTest {
         return new Moment(ns, ns);
     }
 
-    private void confirm(long beat) {
-        lease.confirm(beat, V1);
-        lease.confirm(beat, V2);
+    private void confirm(long heartbeat) {
+        lease.confirm(heartbeat, V1);
+        lease.confirm(heartbeat, V2);
     }
 }

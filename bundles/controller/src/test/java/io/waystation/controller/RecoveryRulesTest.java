@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The state with which voter b continues. */
+/** Tests the state with which voter b continues after the other voters are lost. */
 final class RecoveryRulesTest {
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final LogEnd END = new LogEnd(10, Term.of(0, 0, 1), 1_000);
@@ -55,7 +55,7 @@ final class RecoveryRulesTest {
     void aSurvivorThatMissedAnElectionDoesNotCommitItsTail() {
         GroupFixture fixture = GroupFixture.running();
         assertEquals(Verdict.CONFIRMED, fixture.elect(C));
-        assertEquals(Verdict.CONFIRMED, fixture.alter(C, Set.of(A, C)));
+        assertEquals(Verdict.CONFIRMED, fixture.alterInSync(C, Set.of(A, C)));
         RecoveryRules rules = rules(fixture, "sync", A, C);
 
         assertFalse(rules.commitsWholeLog(fixture.group()));

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Elections among restarted replicas. The nodes a, b and c are also the voters. */
+/** Tests elections among restarted replicas. The nodes a, b and c are also the voters. */
 class RecoveryWaitTest {
     private static final long WAIT_NS = 1_000;
     private static final long WALL_MS = 1_800_000_000_000L;
@@ -61,8 +61,8 @@ class RecoveryWaitTest {
     }
 
     @Test
-    void aVerifiedReplicaOutsideTheSetProvesNothing() {
-        group.alter(A, Set.of(A, C));
+    void verifiedReplicaOutsideInSyncSetDoesNotEndWait() {
+        group.alterInSync(A, Set.of(A, C));
         restart(A, 10, 0);
         ends.put(B, end(5));
 
@@ -91,8 +91,8 @@ class RecoveryWaitTest {
     }
 
     @Test
-    void aLoneInSyncReplicaRestartsAtOnce() {
-        group.alter(A, Set.of(A));
+    void electsSoleInSyncReplicaWithoutWaiting() {
+        group.alterInSync(A, Set.of(A));
         restart(A, 10, 0);
         restart(B, 5, 0);
 
@@ -101,7 +101,7 @@ class RecoveryWaitTest {
     }
 
     @Test
-    void aVoterWhoseReplicaIsStillOpeningMakesNoQuorum() {
+    void voterWhoseReplicaIsStillOpeningDoesNotCountForQuorum() {
         restart(A, 10, 0);
         assertEquals(new Wait(), next(0));
         assertEquals(new Wait(), next(RecoveryWait.OPENING_FACTOR * WAIT_NS - 1));
@@ -110,7 +110,7 @@ class RecoveryWaitTest {
     }
 
     @Test
-    void votersWithoutAReplicaMakeAQuorum() {
+    void votersWithoutReplicaCountForQuorum() {
         voters = Set.of(A, new NodeId("arbiter"));
         restart(A, 10, 0);
 
@@ -118,7 +118,7 @@ class RecoveryWaitTest {
     }
 
     @Test
-    void aReplicaThatCannotOpenHasReported() {
+    void doesNotWaitForReplicaThatCannotOpen() {
         restart(A, 10, 0);
         unavailable.addAll(Set.of(B, C));
 
@@ -127,7 +127,7 @@ class RecoveryWaitTest {
 
     @Test
     void anOlderDiskDoesNotWinAgainstADrainedNode() {
-        group.alter(A, Set.of(A, B));
+        group.alterInSync(A, Set.of(A, B));
         group.drain(B);
         restart(A, 10, 0);
         restart(B, 20, 0);

@@ -33,7 +33,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Every command and every resulting state also passes through its codec. */
+/**
+ * Tests topology changes. Every command and every resulting state is also round-tripped through its
+ * codec.
+ */
 final class TopologyRulesTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");

@@ -12,11 +12,12 @@ import java.lang.invoke.MethodHandle;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that goes on while the machine is suspended: Linux's {@code CLOCK_BOOTTIME}. Elsewhere it
- * is the wall clock, which shows a suspension, too, and ends leases also when it is set.
+ * A clock that keeps running while the machine is suspended: Linux's {@code CLOCK_BOOTTIME}. Other
+ * systems use the wall clock, which also reveals a suspension, but additionally ends leases when it
+ * is adjusted.
  */
 final class BootClock implements LongSupplier {
-    /** {@code clock_gettime(2)}; the number is part of Linux's ABI. */
+    /** The clock id for {@code clock_gettime(2)}. The number is part of Linux's ABI. */
     private static final int CLOCK_BOOTTIME = 7;
 
     private static final long NS_PER_S = 1_000_000_000;
@@ -28,7 +29,10 @@ final class BootClock implements LongSupplier {
         this.clockGettime = clockGettime;
     }
 
-    /** The machine's, in nanoseconds; only differences have a meaning. Thread-safe. */
+    /**
+     * Returns a thread-safe boot clock in nanoseconds. Only differences between its readings are
+     * meaningful.
+     */
     @SuppressWarnings("restricted")
     static LongSupplier of(NodeClock clock) {
         if (!System.getProperty("os.name", "").equals("Linux")) {

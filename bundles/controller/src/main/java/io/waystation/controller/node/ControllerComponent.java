@@ -30,8 +30,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Runs the controller's part on a node of a cluster, and offers mastership to its replicas. Enabled
- * by {@link MastershipComponent} where there is a cluster.
+ * Runs the controller on a cluster node, and registers its services, including mastership for the
+ * node's replicas. {@link MastershipComponent} enables this component unless the node is
+ * standalone.
  */
 @Component(
         service = {},
@@ -42,11 +43,14 @@ import java.util.List;
 public final class ControllerComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerComponent.class);
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings. Declarative Services maps {@code _} in a method name to {@code .} in the
+     * key.
+     */
     public @interface Settings {
         String node_id();
 
-        /** Absolute path. */
+        /** Returns the absolute path of the node's data directory. */
         String data_folder();
 
         String[] cluster_nodes();
@@ -64,8 +68,10 @@ public final class ControllerComponent {
     private final List<ServiceRegistration<?>> services;
 
     /**
-     * @throws io.waystation.spi.WaystationException when the settings do not fit, or the disk
-     *     cannot be used
+     * Starts the controller and registers its services.
+     *
+     * @throws io.waystation.spi.WaystationException if the settings are inconsistent or the disk is
+     *     unusable
      */
     @Activate
     public ControllerComponent(

@@ -31,21 +31,21 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What a voter has on its disk, in an H2 database of its own: what it has applied of the common
- * log, and what it alone has agreed to. The first is as new as the index says that is written in
- * the same transaction, and what a power cut takes from its end comes again from the log; the
- * second is forced to the device. So is a new set of voters, which must not be forgotten.
+ * A voter's durable state in its own H2 database: the applied controller state, and this voter's
+ * agreements to elections. The state is written in one transaction with its log index and is
+ * normally not fsynced, because commands that a power failure loses are replayed from the Raft log.
+ * Agreements and new voter sets must not be lost, so they are fsynced.
  *
  * <p>H2 does not checksum values, so each transaction stores a checksum of all rows, which is
  * verified when the database is opened. It is a negative row of {@code applied}, before the index.
  * Earlier releases read only the last row of that table and delete the others with every command,
  * so a downgrade removes the checksum instead of invalidating it.
  *
- * <p>State and agreements have a connection each, so that one thread may write one while another
- * writes the other. Each method blocks for the disk; what fails is {@code FATAL}.
+ * <p>State and agreements use separate connections, so that two threads can write them
+ * concurrently. Every method blocks on disk I/O, and failures are {@code FATAL}.
  */
 final class ControllerDatabase implements AutoCloseable {
-    /** Every commit is written at once: it survives the end of the process. */
+    /** H2 settings that write every commit immediately, so that it survives a process crash. */
     private static final String SETTINGS = ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
 
     private static final List<String> TABLES =
@@ -73,19 +73,20 @@ final class ControllerDatabase implements AutoCloseable {
     private static final String TOPOLOGY = "topology";
     private static final String GROUP_PREFIX = "broker_group/";
 
-    // Of the state; they belong to its connection.
+    // The checksums of the state rows are confined to the thread that uses the state connection.
     private final RowChecksums checksums = new RowChecksums();
 
-    // A copy of the table, so that a row that is damaged later gets no valid checksum.
+    // The agreement checksum is computed from this in-memory copy, so that a row that is damaged
+    // later does not get a valid checksum.
     private final Map<GroupName, Long> agreed = new TreeMap<>();
 
     private final Connection state;
     private final Connection agreements;
 
-    /** What is to be done in one transaction. */
+    /** The statements of one transaction. */
     @FunctionalInterface
     private interface Work {
-        void in(Connection connection) throws SQLException;
+        void run(Connection connection) throws SQLException;
     }
 
     private ControllerDatabase(Connection state, Connection agreements) {
@@ -96,12 +97,12 @@ final class ControllerDatabase implements AutoCloseable {
     /**
      * Opens and verifies the database.
      *
-     * @param folder of the database; made when it is not there
+     * @param directory the database directory, which is created if it is absent
      * @throws VoterDamagedException if a checksum does not match
      */
-    static ControllerDatabase open(Path folder) {
+    static ControllerDatabase open(Path directory) {
         JdbcDataSource source = new JdbcDataSource();
-        String file = folder.resolve("controller").toAbsolutePath().toString();
+        String file = directory.resolve("controller").toAbsolutePath().toString();
         source.setURL("jdbc:h2:file:" + file.replace(";", "\\;") + SETTINGS);
         ControllerDatabase database;
         try {
@@ -129,7 +130,7 @@ final class ControllerDatabase implements AutoCloseable {
             if (!rows.hasChecksum) {
                 transaction(agreements, this::putAgreementChecksum);
                 transaction(state, connection -> setIndex(connection, rows.index));
-                force(state);
+                fsync(state);
             } else if (!numbers(agreements, "SELECT checksum FROM agreement_checksum")
                     .equals(List.of(RowChecksums.checksum(0, agreed)))) {
                 throw new VoterDamagedException(
@@ -140,7 +141,7 @@ final class ControllerDatabase implements AutoCloseable {
         }
     }
 
-    /** The encoded state, by table or by group. */
+    /** The encoded state, keyed by table or by group. */
     private record Rows(long index, Map<String, byte[]> records, boolean hasChecksum) {
         <T> T decode(String row, Function<ByteBuffer, T> decoder, T ifAbsent) {
             byte[] record = records.get(row);
@@ -190,7 +191,7 @@ final class ControllerDatabase implements AutoCloseable {
         return numbers;
     }
 
-    /** What was applied, and up to which index. */
+    /** Reads the applied state and the index of its last command. */
     Snapshot applied() {
         Rows rows;
         try {
@@ -219,7 +220,7 @@ final class ControllerDatabase implements AutoCloseable {
                         .with(rows.decode(TOPOLOGY, TopologyCodec::decode, Topology.EMPTY)));
     }
 
-    /** A command was carried out; what it has not changed is not written. */
+    /** Stores the result of a command with its log index. Only the changed records are written. */
     void apply(long index, ControllerState before, ControllerState after) {
         transaction(
                 state,
@@ -247,11 +248,14 @@ final class ControllerDatabase implements AutoCloseable {
                     setIndex(connection, index);
                 });
         if (!after.voters().equals(before.voters())) {
-            force(state);
+            fsync(state);
         }
     }
 
-    /** Another voter's state takes the place of this one's; agreements stay: they are its own. */
+    /**
+     * Replaces the state with a snapshot. Agreements are kept, because they belong to this voter
+     * alone.
+     */
     void replace(Snapshot snapshot) {
         transaction(
                 state,
@@ -270,7 +274,7 @@ final class ControllerDatabase implements AutoCloseable {
                     put(connection, snapshot.state().topology());
                     setIndex(connection, snapshot.index());
                 });
-        force(state);
+        fsync(state);
     }
 
     private void put(Connection connection, GroupRecord group) throws SQLException {
@@ -313,7 +317,7 @@ final class ControllerDatabase implements AutoCloseable {
         }
     }
 
-    /** As the only row of a table. */
+    /** Stores a record as the only row of a table. */
     private void put(Connection connection, String table, ByteBuffer record) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("DELETE FROM " + table);
@@ -344,7 +348,7 @@ final class ControllerDatabase implements AutoCloseable {
         }
     }
 
-    /** The version of each group's decision that this voter has last agreed to end. */
+    /** Returns, for each group, the last version at which this voter agreed to an election. */
     Map<GroupName, Long> agreed() {
         return new TreeMap<>(agreed);
     }
@@ -368,8 +372,8 @@ final class ControllerDatabase implements AutoCloseable {
         }
     }
 
-    /** Keeps what this voter has agreed to; on the device on return. */
-    void agree(Map<GroupName, Long> newlyAgreed) {
+    /** Stores this voter's agreements to elections, and fsyncs them before returning. */
+    void storeAgreements(Map<GroupName, Long> newlyAgreed) {
         transaction(
                 agreements,
                 connection -> {
@@ -386,10 +390,10 @@ final class ControllerDatabase implements AutoCloseable {
                     agreed.putAll(newlyAgreed);
                     putAgreementChecksum(connection);
                 });
-        force(agreements);
+        fsync(agreements);
     }
 
-    private static void force(Connection connection) {
+    private static void fsync(Connection connection) {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CHECKPOINT SYNC");
         } catch (SQLException e) {
@@ -401,10 +405,11 @@ final class ControllerDatabase implements AutoCloseable {
         try {
             connection.setAutoCommit(false);
             try {
-                work.in(connection);
+                work.run(connection);
                 connection.commit();
             } finally {
-                // Of what was not committed, nothing stays; otherwise there is nothing to undo.
+                // This discards uncommitted changes after a failure, and has no effect after a
+                // commit.
                 connection.rollback();
             }
         } catch (SQLException e) {
@@ -412,10 +417,10 @@ final class ControllerDatabase implements AutoCloseable {
         }
     }
 
-    private static WaystationException failed(String what, SQLException cause) {
+    private static WaystationException failed(String problem, SQLException cause) {
         return new WaystationException(
                 Category.FATAL,
-                "The controller's database " + what + ": " + cause.getMessage(),
+                "The controller's database " + problem + ": " + cause.getMessage(),
                 cause);
     }
 

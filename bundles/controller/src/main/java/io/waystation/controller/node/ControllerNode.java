@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * All of the controller on a node of a cluster: its end of mastership, its voter where it is one,
- * and the channel on which they speak to those of other nodes.
+ * Wires the controller's parts on a cluster node: the mastership client for its replicas, its voter
+ * if it has one, and the channel to the other nodes.
  */
 final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
@@ -40,11 +40,13 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
     private final NodeMastership mastership;
     private final NodeTransport transport;
     private final VoterHealth health;
-    private @Nullable volatile VoterSeat seat;
+    private @Nullable volatile VoterLifecycle voterLifecycle;
     private @Nullable volatile NodeChannel channel;
 
     /**
-     * @param bootNs a clock that goes on while the machine is suspended
+     * Opens the channel and starts the mastership client and the voter.
+     *
+     * @param bootNs a clock that keeps running while the machine is suspended
      */
     ControllerNode(
             ControllerOptions options,
@@ -62,7 +64,7 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
         mastership = new NodeMastership(self, voters, options.voters().times(), environment, this);
         try {
             channel = transport.open(CHANNEL, this);
-            seat = new VoterSeat(options, this, environment, groups, raftTimes);
+            voterLifecycle = new VoterLifecycle(options, this, environment, groups, raftTimes);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -70,16 +72,17 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
     }
 
     boolean isVoting() {
-        VoterSeat here = seat;
-        return here != null && here.isRunning();
+        VoterLifecycle lifecycle = voterLifecycle;
+        return lifecycle != null && lifecycle.isRunning();
     }
 
     Optional<ControllerState> appliedState() {
-        return Optional.ofNullable(seat).flatMap(VoterSeat::appliedState);
+        return Optional.ofNullable(voterLifecycle).flatMap(VoterLifecycle::appliedState);
     }
 
     DiskUser diskUser() {
-        return new VoterDiskUser(() -> Optional.ofNullable(seat).flatMap(VoterSeat::running));
+        return new VoterDiskUser(
+                () -> Optional.ofNullable(voterLifecycle).flatMap(VoterLifecycle::running));
     }
 
     VoterHealth health() {
@@ -98,31 +101,31 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
     public void send(NodeId to, Message message) {
         NodeChannel open = channel;
         if (to.equals(self)) {
-            take(self, message);
+            dispatch(self, message);
         } else if (open != null) {
             open.send(to, MessageCodec.encode(message));
         }
     }
 
-    private void take(NodeId from, Message message) {
+    private void dispatch(NodeId from, Message message) {
         switch (message) {
             case Message.ToNode toNode -> {
-                VoterSeat here = seat;
-                if (here != null && toNode instanceof Message.Electorate electorate) {
-                    here.noteVoters(from, electorate.voters());
+                VoterLifecycle lifecycle = voterLifecycle;
+                if (lifecycle != null && toNode instanceof Message.VoterSetUpdate update) {
+                    lifecycle.onVoterSetUpdate(from, update.voters());
                 }
                 mastership.receive(from, toNode);
             }
             case Message.ToVoter toVoter -> {
-                VoterSeat here = seat;
-                if (here != null) {
-                    here.receive(from, toVoter);
+                VoterLifecycle lifecycle = voterLifecycle;
+                if (lifecycle != null) {
+                    lifecycle.receive(from, toVoter);
                 }
             }
         }
     }
 
-    /** All of the cluster that are known here, this one among them. */
+    /** Returns all cluster nodes that this node knows, including itself. */
     Set<NodeId> nodes() {
         return transport.nodes();
     }
@@ -141,14 +144,14 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
             LOG.warn("Failed to decode a message from node {}: {}", from, e.getMessage());
             return;
         }
-        take(from, message);
+        dispatch(from, message);
     }
 
     @Override
     public void disconnected(NodeId peer) {
-        VoterSeat here = seat;
-        if (here != null) {
-            here.disconnected(peer);
+        VoterLifecycle lifecycle = voterLifecycle;
+        if (lifecycle != null) {
+            lifecycle.disconnected(peer);
         }
     }
 
@@ -159,9 +162,9 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
             open.close();
         }
         mastership.close();
-        VoterSeat here = seat;
-        if (here != null) {
-            here.close();
+        VoterLifecycle lifecycle = voterLifecycle;
+        if (lifecycle != null) {
+            lifecycle.close();
         }
     }
 }

@@ -15,20 +15,23 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Of a node of a cluster.
+ * The controller settings of one cluster node.
  *
- * @param folder where a voter keeps what it knows
+ * @param directory the directory in which a voter stores its state
  */
-record ControllerOptions(NodeId self, VoterOptions voters, Path folder) {
+record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
     /**
-     * @param nodes all of the cluster, {@code id@host:port}
-     * @param voters their ids; none = as many of the first nodes as make an odd number, five at the
-     *     most
-     * @param groups {@code name@node+node}
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when they do not fit
+     * Parses and validates the node's settings.
+     *
+     * @param nodes all cluster nodes, each as {@code id@host:port}
+     * @param voters the ids of the initial voters; if empty, the largest odd number of nodes, up to
+     *     five, from the start of {@code nodes}
+     * @param groups the initial groups, each as {@code name@node+node}
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the settings are
+     *     inconsistent
      */
     static ControllerOptions of(
-            NodeId self, String[] nodes, String[] voters, String[] groups, Path folder) {
+            NodeId self, String[] nodes, String[] voters, String[] groups, Path directory) {
         List<NodeId> all = Arrays.stream(nodes).map(ControllerOptions::name).toList();
         List<NodeId> chosen =
                 voters.length > 0
@@ -45,13 +48,13 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path folder) {
         Map<GroupName, List<NodeId>> members = new TreeMap<>();
         for (String group : groups) {
             int at = group.indexOf('@');
-            List<NodeId> nodesOf =
+            List<NodeId> groupNodes =
                     Arrays.stream(group.substring(at + 1).split("\\+")).map(NodeId::new).toList();
-            Check.input(all.containsAll(nodesOf), "broker.groups: %s has unknown nodes", group);
-            members.put(new GroupName(group.substring(0, at)), nodesOf);
+            Check.input(all.containsAll(groupNodes), "broker.groups: %s has unknown nodes", group);
+            members.put(new GroupName(group.substring(0, at)), groupNodes);
         }
         return new ControllerOptions(
-                self, new VoterOptions(chosen, LeaseTimes.DEFAULT, members), folder);
+                self, new VoterOptions(chosen, LeaseTimes.DEFAULT, members), directory);
     }
 
     ControllerOptions withRecoveryWaitMs(long waitMs) {
@@ -62,15 +65,18 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path folder) {
                         voters.times(),
                         voters.groups(),
                         TimeUnit.MILLISECONDS.toNanos(waitMs)),
-                folder);
+                directory);
     }
 
     private static NodeId name(String node) {
         return new NodeId(node.substring(0, node.indexOf('@')));
     }
 
-    /** Whether the controller begins with this node; later its state tells. */
-    boolean isVoter() {
+    /**
+     * Returns whether this node is an initial voter. Once the controller exists, its state
+     * determines the voters.
+     */
+    boolean isInitialVoter() {
         return voters.voters().contains(self);
     }
 }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reports a problem to {@code waystation status} while no controller leader responds to this node,
- * including the time before the first response. A request outlasts an ordinary election.
- * Thread-safe.
+ * including the time before the first response. Each poll waits longer than an ordinary leader
+ * election takes, so such an election is not reported. Thread-safe.
  */
 final class LeaderWatch implements AutoCloseable {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);

@@ -41,7 +41,7 @@ public final class LocalTopology implements ClusterTopology {
     private final List<GroupDefinition> seeds;
     private volatile Topology current;
 
-    // Guarded by this:
+    // The last topology written to the file is guarded by this object's monitor.
     private Topology stored;
 
     @Activate

@@ -12,8 +12,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 
 /**
- * Where a node is alone, offers a mastership in which nothing is ever decided, and starts nothing;
- * where it is not, has {@link ControllerComponent} do it.
+ * Selects the mastership provider. A standalone node gets a no-op provider and runs no controller;
+ * on a cluster node, this component enables {@link ControllerComponent}.
  */
 @Component(
         service = {},
@@ -22,34 +22,37 @@ import org.osgi.service.component.annotations.Deactivate;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class MastershipComponent {
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings. Declarative Services maps {@code _} in a method name to {@code .} in the
+     * key.
+     */
     public @interface Settings {
         String[] cluster_nodes();
     }
 
     private final ComponentContext context;
-    private final @Nullable ServiceRegistration<MastershipProvider> alone;
+    private final @Nullable ServiceRegistration<MastershipProvider> standaloneProvider;
 
     @Activate
     public MastershipComponent(Settings settings, ComponentContext context) {
         this.context = context;
         if (settings.cluster_nodes().length == 0) {
-            MastershipProvider nobody = (group, identity, logEnd, options) -> Mastership.NONE;
-            alone =
+            MastershipProvider noOp = (group, identity, logEnd, options) -> Mastership.NONE;
+            standaloneProvider =
                     context.getBundleContext()
-                            .registerService(MastershipProvider.class, nobody, null);
+                            .registerService(MastershipProvider.class, noOp, null);
         } else {
-            alone = null;
+            standaloneProvider = null;
             context.enableComponent(ControllerComponent.class.getName());
         }
     }
 
     @Deactivate
     public void close() {
-        if (alone == null) {
+        if (standaloneProvider == null) {
             context.disableComponent(ControllerComponent.class.getName());
         } else {
-            alone.unregister();
+            standaloneProvider.unregister();
         }
     }
 }

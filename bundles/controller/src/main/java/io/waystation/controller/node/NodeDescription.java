@@ -31,7 +31,10 @@ record NodeDescription(Map<String, Object> settings) {
                 ports());
     }
 
-    /** Returns the groups of {@code broker.groups}. The controller knows their members. */
+    /**
+     * Returns the groups of {@code broker.groups} without their members, which the controller
+     * already has.
+     */
     List<GroupDefinition> seeds(NodeInfo node) {
         List<GroupDefinition> seeds = new ArrayList<>();
         for (String entry : node.isBroker() ? list("broker.groups") : List.<String>of()) {
@@ -77,7 +80,10 @@ record NodeDescription(Map<String, Object> settings) {
                 .orElse("");
     }
 
-    /** Members that are listed by their bind addresses meet there, not where clients connect. */
+    /**
+     * Returns the route exchange address. If the settings list this node by its bind address, peers
+     * use that instead of the advertised address.
+     */
     private String routeExchange() {
         String bind = text("bind.address");
         String bound = address(bind, port("hazelcast.port"));

@@ -46,9 +46,9 @@ public final class OfflineRecovery implements QuorumRecovery {
         int member = new SecureRandom().nextInt(1, Integer.MAX_VALUE);
         ControllerState next = survey.rules.state(member, request.timeMs());
         for (GroupRecord group : survey.voter.state().groups().values()) {
-            if (survey.rules.restartsHere(group)) {
-                Era era = Objects.requireNonNull(next.group(group.group())).era();
-                prepareReplica(request, group.group(), era, survey.rules.commitsWholeLog(group));
+            if (survey.rules.restartsFromLocalLog(group)) {
+                Era epoch = Objects.requireNonNull(next.group(group.group())).era();
+                prepareReplica(request, group.group(), epoch, survey.rules.commitsWholeLog(group));
             }
         }
         VoterDirectory staged = staged(request);
@@ -62,9 +62,13 @@ public final class OfflineRecovery implements QuorumRecovery {
         return survey.plan;
     }
 
-    /** The replica enters the new epoch now, so that it never rejoins its old Raft group. */
+    /**
+     * Moves a replica into the new strategy epoch offline, so that it never rejoins its old Raft
+     * group.
+     */
     private static void prepareReplica(
-            Request request, GroupName group, Era era, boolean commitsWholeLog) throws IOException {
+            Request request, GroupName group, Era epoch, boolean commitsWholeLog)
+            throws IOException {
         Path directory = replica(request, group);
         try (GroupStore store = request.stores().openWithFsync(group, directory)) {
             if (commitsWholeLog) {
@@ -73,9 +77,9 @@ public final class OfflineRecovery implements QuorumRecovery {
                         Long.toString(store.log().bounds().lastIndex()));
             }
             new ReplicaEra(
-                            era.strategy(),
-                            era.since(),
-                            era.start(),
+                            epoch.strategy(),
+                            epoch.since(),
+                            epoch.start(),
                             List.of(),
                             false,
                             store.appliedIndex())
@@ -139,7 +143,10 @@ public final class OfflineRecovery implements QuorumRecovery {
         return lost;
     }
 
-    /** As in the broker, the node's settings prevail for the groups that they name. */
+    /**
+     * Returns each group's initial strategy. As in the broker, the node's settings take precedence
+     * for the groups that they list.
+     */
     private static Map<GroupName, String> strategies(Request request, ControllerState state) {
         NodeDescription node = new NodeDescription(request.settings());
         Map<GroupName, String> strategies = new TreeMap<>();

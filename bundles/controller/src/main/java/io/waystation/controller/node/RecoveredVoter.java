@@ -23,7 +23,10 @@ final class RecoveredVoter {
 
     private RecoveredVoter() {}
 
-    /** Creates a Raft group of this node alone from the database. Repeatable after a crash. */
+    /**
+     * Creates a single-member Raft group from the database. It is safe to repeat this after a
+     * crash.
+     */
     static void createGroup(
             NodeId self, VoterDirectory directory, RaftGroups groups, RaftTimes times) {
         try (ControllerDatabase database = ControllerDatabase.open(directory.path())) {

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The directory of one Raft snapshot of the controller: the state, and its CRC-32C in a second file
- * that earlier releases ignore and do not write. Methods block for the disk.
+ * The directory of one Raft snapshot of the controller. It holds the state, and its CRC-32C in a
+ * second file that earlier releases ignore and do not write. Methods block on disk I/O.
  */
 record SnapshotFiles(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);

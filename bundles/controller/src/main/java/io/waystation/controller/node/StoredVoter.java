@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the newest state of a stopped voter from its database, snapshot and log, skipping what is
- * damaged. The log matters because a power failure can take the last commands from the database.
+ * Reads the newest state of a stopped voter from its database, snapshot and log, skipping damaged
+ * parts. The log is needed because a power failure can lose the last commands from the database.
  * Not thread-safe.
  */
 final class StoredVoter {
@@ -30,7 +30,10 @@ final class StoredVoter {
     private long index;
 
     /**
-     * @param scratch an absent directory for a copy of the database, which opening would change
+     * Reads the voter's files.
+     *
+     * @param scratch a nonexistent directory for a copy of the database, because opening the
+     *     original would modify it
      */
     StoredVoter(VoterDirectory directory, VoterDirectory scratch, GroupStoreProvider stores)
             throws IOException {
@@ -66,13 +69,13 @@ final class StoredVoter {
         return index;
     }
 
-    /** Returns what was damaged. */
+    /** Returns a warning for each damaged part. */
     List<String> warnings() {
         return warnings;
     }
 
-    private void readDatabase(Path folder) {
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+    private void readDatabase(Path directory) {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             Snapshot applied = database.applied();
             state = applied.state();
             index = applied.index();

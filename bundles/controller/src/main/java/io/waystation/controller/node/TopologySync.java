@@ -51,7 +51,7 @@ final class TopologySync implements AutoCloseable {
     }
 
     private void poll() {
-        // A cluster has an id from level 2 on.
+        // A cluster has an id only from feature level 2 on.
         if (features.clusterId().isEmpty() && !features.isRejoining()) {
             executor.schedule(INTERVAL_NS, this::poll);
             return;

@@ -1,6 +1,6 @@
 package io.waystation.controller.node;
 
-/** A voter's files are known to hold wrong or incomplete data. */
+/** Thrown when a voter's files contain corrupt or incomplete data. */
 final class VoterDamagedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -22,14 +22,15 @@ import java.util.zip.CRC32C;
 /**
  * Exchanges digests of the controller's state between voters. Voters that have applied the same
  * commands must have the same digest. Earlier releases do not open the channel and are not
- * compared. {@link #compare} is for one thread at a time.
+ * compared. Only one thread at a time may call {@link #compare}.
  */
 final class VoterDigests implements ChannelListener, AutoCloseable {
     private static final String CHANNEL = "voter-digests";
 
     /**
-     * A follower that stays ahead of a majority for so many comparisons has applied commands that
-     * the cluster has lost, and would skip the ones that replace them.
+     * The number of consecutive comparisons for which a follower may be ahead of a majority. After
+     * that, it is assumed to have applied commands that the cluster has lost, and would skip their
+     * replacements.
      */
     private static final int TIMES_AHEAD_MAX = 20;
 
@@ -40,11 +41,11 @@ final class VoterDigests implements ChannelListener, AutoCloseable {
     private Digest own = new Digest(0, 0, 0);
 
     /**
-     * The message. Big-endian: version (int8, 1), then the fields (int64). A release that encodes
-     * the state differently must use another version.
+     * The digest message. Its encoding is big-endian: the version (int8, 1), then the fields
+     * (int64). A release that encodes the state differently must use another version.
      *
      * @param recovery see {@link VoterSet#recovery}; each recovery starts a new log
-     * @param index of the last applied command
+     * @param index the index of the last applied command
      */
     record Digest(long recovery, long index, long checksum) {
         private static final byte VERSION = 1;

@@ -12,12 +12,18 @@ import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** The layout of {@code data/controller}, and its replacement. Methods block for the disk. */
+/**
+ * The layout of {@code data/controller}, and the operations that replace it. Methods block on disk
+ * I/O.
+ */
 record VoterDirectory(Path path) {
-    /** How many replaced directories are kept for each cause. They contain no messages. */
+    /**
+     * The maximum number of replaced directories that are kept for each cause. They contain no
+     * messages.
+     */
     private static final int KEPT_MAX = 10;
 
-    /** With less free space, a failure is attributed to the full disk. */
+    /** The free space below which a failure is attributed to a full disk rather than to damage. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
     Path raft() {
@@ -32,34 +38,43 @@ record VoterDirectory(Path path) {
         return database().toFile().length() > 0;
     }
 
-    /** Exists once the state was found to differ from that of a majority. */
+    /**
+     * Returns the marker file that exists once the voter's state was found to differ from that of a
+     * majority.
+     */
     Path divergedMarker() {
         return path.resolve("diverged");
     }
 
-    /** Exists from {@code cluster recover} until the next start has created the new Raft group. */
+    /**
+     * Returns the marker file that exists from {@code cluster recover} until the next start has
+     * created the new Raft group.
+     */
     Path recoveredMarker() {
         return path.resolve("recovered");
     }
 
-    /** Returns whether new files would cure a failure to open or run the voter. */
+    /**
+     * Returns whether a failure to open or run the voter indicates damaged files, which a rebuild
+     * would fix.
+     */
     boolean isDamage(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof VoterDamagedException) {
                 return true;
             }
             if (cause instanceof SQLException sql) {
-                return DatabaseDamage.isCauseOf(sql) && hasRoom();
+                return DatabaseDamage.isCauseOf(sql) && hasFreeSpace();
             }
             if ((cause instanceof FileSystemException && !(cause instanceof NoSuchFileException))
                     || String.valueOf(cause.getMessage()).contains("by a newer release")) {
                 return false;
             }
         }
-        return hasRoom();
+        return hasFreeSpace();
     }
 
-    private boolean hasRoom() {
+    private boolean hasFreeSpace() {
         return path.toFile().getUsableSpace() >= FREE_BYTES_MIN;
     }
 

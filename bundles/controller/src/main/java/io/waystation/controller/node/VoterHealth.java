@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Logs what is wrong with this node's voter and reports it as alarms. One writer, any reader. */
+/**
+ * Logs problems of this node's voter and reports them as alarms. One thread may write while any
+ * thread reads.
+ */
 final class VoterHealth implements NodeAlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(VoterHealth.class);
     private static final long EVENT_NS = TimeUnit.HOURS.toNanos(1);

@@ -32,13 +32,18 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** A voter's life on a node: its thread, its database, its member of the voters' Raft group. */
+/**
+ * One running incarnation of a voter. It owns the voter's thread, its database and its member of
+ * the controller's Raft group.
+ */
 final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterHost.class);
     static final String RAFT_GROUP = "controller";
     private static final int TASKS_MAX = 10_000;
 
-    /** A voter that does not lead has nothing to do between two messages. */
+    /**
+     * The tick interval of a follower, which is long because a follower only reacts to messages.
+     */
     private static final long IDLE_TICK_NS = 5 * VoterOptions.TICK_NS;
 
     private final NodeId self;
@@ -50,23 +55,28 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     private final Voter voter;
     private @Nullable volatile RaftGroup raft;
 
-    /** Whether it led when this voter last looked at what was applied. */
+    /** Whether this voter was the leader at the last poll of the state machine. */
     private boolean isLeading;
 
-    /** What was applied when this voter last looked, and the time before. */
-    private long seenIndex;
+    /**
+     * The applied index at the last poll of the state machine. The next field holds the index at
+     * the poll before.
+     */
+    private long lastPolledIndex;
 
-    private volatile long seenBefore;
+    private volatile long previousPolledIndex;
 
     private boolean isClosed;
 
     /**
-     * @param member of the voters' consensus
-     * @param founders as in {@link RaftGroupOptions}
+     * Opens the database and the Raft group, and starts the voter.
+     *
+     * @param member this node's member of the controller's Raft group
+     * @param initialMembers the initial members, as in {@link RaftGroupOptions}
      */
     VoterHost(
             RaftMember member,
-            List<RaftMember> founders,
+            List<RaftMember> initialMembers,
             ControllerOptions options,
             ControllerNode node,
             NodeEnvironment environment,
@@ -75,30 +85,31 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         this.self = options.self();
         this.node = node;
         this.environment = environment;
-        database = ControllerDatabase.open(options.folder());
+        database = ControllerDatabase.open(options.directory());
         executor = environment.executor("controller", TASKS_MAX);
         try {
-            machine = new VoterMachine(database, () -> executor.execute(this::lookUp));
+            machine = new VoterMachine(database, () -> executor.execute(this::pollStateMachine));
             voter = new Voter(member, options.voters(), this, machine.state(), database.agreed());
-            Path folder = new VoterDirectory(options.folder()).raft();
-            if (machine.appliedIndex() > 0 && number(options, groups).isEmpty()) {
+            Path raftDirectory = new VoterDirectory(options.directory()).raft();
+            if (machine.appliedIndex() > 0 && storedMemberNumber(options, groups).isEmpty()) {
                 throw new VoterDamagedException("its Raft log is missing");
             }
             raft =
                     groups.open(
-                            new RaftGroupOptions(RAFT_GROUP, member, founders, folder, raftTimes),
+                            new RaftGroupOptions(
+                                    RAFT_GROUP, member, initialMembers, raftDirectory, raftTimes),
                             machine);
         } catch (RuntimeException e) {
             executor.close();
             database.close();
             throw e;
         }
-        executor.execute(this::tickAgain);
+        executor.execute(this::tickPeriodically);
     }
 
-    /** Number of the member that this node has on its disk; empty when it has none. */
-    static OptionalInt number(ControllerOptions options, RaftGroups groups) {
-        return groups.number(RAFT_GROUP, new VoterDirectory(options.folder()).raft());
+    /** Returns the Raft member number stored on this node's disk, or empty if there is none. */
+    static OptionalInt storedMemberNumber(ControllerOptions options, RaftGroups groups) {
+        return groups.number(RAFT_GROUP, new VoterDirectory(options.directory()).raft());
     }
 
     /** Returns whether this voter has stopped after an error and must be reopened. */
@@ -124,8 +135,8 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         return machine.applied();
     }
 
-    /** Whether nothing was ever decided here. */
-    boolean knowsNothing() {
+    /** Returns whether this voter has applied no state yet. */
+    boolean isEmpty() {
         return machine.state().equals(ControllerState.EMPTY);
     }
 
@@ -138,12 +149,15 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
                 });
     }
 
-    /** Tells the Raft group that an election need not wait for a node. Thread-safe. */
+    /**
+     * Notifies the Raft group that a peer has no data, so that an election need not wait for it.
+     * Thread-safe.
+     */
     void reportEmpty(NodeId peer) {
         raft().reportEmpty(peer);
     }
 
-    /** Returns whether another voter is known to lead. Thread-safe. */
+    /** Returns whether another voter is known to be the leader. Thread-safe. */
     boolean isFollower() {
         NodeId leader = raft().leader();
         return leader != null && !leader.equals(self);
@@ -153,19 +167,20 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         executor.execute(() -> voter.disconnected(peer));
     }
 
-    private void tickAgain() {
+    private void tickPeriodically() {
         executor.schedule(
-                machine.isLeading() ? VoterOptions.TICK_NS : IDLE_TICK_NS, this::tickAgain);
-        lookUp();
+                machine.isLeading() ? VoterOptions.TICK_NS : IDLE_TICK_NS, this::tickPeriodically);
+        pollStateMachine();
     }
 
-    /** Something may have been applied, or the leader may be another. */
-    private void lookUp() {
+    /** Passes the latest applied state and any change of leadership to the voter. */
+    private void pollStateMachine() {
         if (raft != null && !machine.hasFailed()) {
-            // Before the state: whoever leads answers with all that was committed by then.
+            // Read the leadership before the state, so that a leader responds with everything that
+            // was committed before it took over.
             isLeading = machine.isLeading();
-            seenBefore = seenIndex;
-            seenIndex = machine.appliedIndex();
+            previousPolledIndex = lastPolledIndex;
+            lastPolledIndex = machine.appliedIndex();
             voter.applied(machine.state());
             voter.tick();
         }
@@ -196,7 +211,10 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         return self.equals(leader) ? null : leader;
     }
 
-    /** It is called back before it is known here; until then nobody is answered. */
+    /**
+     * Returns the Raft group. Its callbacks can arrive before the field is set, so messages are
+     * dropped until then.
+     */
     private RaftGroup raft() {
         return Objects.requireNonNull(raft);
     }
@@ -204,7 +222,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     @Override
     public void keepAgreed(Map<GroupName, Long> agreed) {
         try {
-            database.agree(agreed);
+            database.storeAgreements(agreed);
         } catch (WaystationException e) {
             machine.failed(e);
             throw e;
@@ -228,7 +246,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
 
     @Override
     public Set<NodeId> upToDate() {
-        return raft().holding(seenBefore);
+        return raft().holding(previousPolledIndex);
     }
 
     @Override

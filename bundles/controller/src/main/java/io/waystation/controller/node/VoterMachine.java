@@ -20,24 +20,26 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * Applies the voters' common log to the database, each command once. Called on the Raft group's
- * thread; what it has come to is read on any.
+ * The Raft state machine of a voter. It applies each command of the controller's log to the
+ * database exactly once. The Raft group's thread calls it; any thread may read its state.
  */
 final class VoterMachine implements RaftStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(VoterMachine.class);
 
     private final ControllerDatabase database;
-    private final Runnable changed;
+    private final Runnable onChange;
     private volatile Snapshot applied;
     private volatile boolean isLeading;
     private volatile @Nullable RuntimeException failure;
 
     /**
-     * @param changed called when there is a new state, or another leader; must not block
+     * Creates a state machine from the stored state.
+     *
+     * @param onChange called when the state or the leadership changes; must not block
      */
-    VoterMachine(ControllerDatabase database, Runnable changed) {
+    VoterMachine(ControllerDatabase database, Runnable onChange) {
         this.database = database;
-        this.changed = changed;
+        this.onChange = onChange;
         this.applied = database.applied();
     }
 
@@ -50,7 +52,7 @@ final class VoterMachine implements RaftStateMachine {
         return applied;
     }
 
-    /** Of the last command that was carried out. Any thread. */
+    /** Returns the index of the last applied command. Thread-safe. */
     long appliedIndex() {
         return applied.index();
     }
@@ -59,7 +61,10 @@ final class VoterMachine implements RaftStateMachine {
         return isLeading && !hasFailed();
     }
 
-    /** Whether this voter can apply nothing any more: then it takes no part. */
+    /**
+     * Returns whether this voter has stopped after an error. It then applies no commands and sends
+     * no responses.
+     */
     boolean hasFailed() {
         return failure != null;
     }
@@ -85,7 +90,7 @@ final class VoterMachine implements RaftStateMachine {
             if (!after.voters().equals(before.voters())) {
                 LOG.info("Voters of the controller: {}", after.voters().nodes());
             }
-            changed.run();
+            onChange.run();
         }
     }
 
@@ -116,28 +121,28 @@ final class VoterMachine implements RaftStateMachine {
     public void leaderStarted(long term) {
         LOG.info("Controller leader in term {}", term);
         isLeading = true;
-        changed.run();
+        onChange.run();
     }
 
     @Override
     public void leaderStopped() {
         LOG.info("No longer controller leader");
         isLeading = false;
-        changed.run();
+        onChange.run();
     }
 
     @Override
-    public void saveSnapshot(Path folder) throws IOException {
-        new SnapshotFiles(folder).write(applied);
+    public void saveSnapshot(Path directory) throws IOException {
+        new SnapshotFiles(directory).write(applied);
     }
 
     @Override
-    public void loadSnapshot(Path folder) throws IOException {
-        Snapshot snapshot = new SnapshotFiles(folder).read();
+    public void loadSnapshot(Path directory) throws IOException {
+        Snapshot snapshot = new SnapshotFiles(directory).read();
         if (snapshot.index() > appliedIndex()) {
             database.replace(snapshot);
             applied = snapshot;
-            changed.run();
+            onChange.run();
         }
     }
 
@@ -145,6 +150,6 @@ final class VoterMachine implements RaftStateMachine {
     public void failed(WaystationException cause) {
         LOG.error("Controller voter stopped after an error; it will be reopened", cause);
         failure = cause;
-        changed.run();
+        onChange.run();
     }
 }

@@ -9,7 +9,7 @@ import io.waystation.controller.GroupCommand.AlterInSync;
 import io.waystation.controller.GroupCommand.ChangeStrategy;
 import io.waystation.controller.GroupCommand.Configure;
 import io.waystation.controller.GroupCommand.Elect;
-import io.waystation.controller.GroupCommand.ExtendReach;
+import io.waystation.controller.GroupCommand.ExtendPositionLimit;
 import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.PermitUnclean;
 import io.waystation.controller.GroupCommand.Reaffirm;
@@ -26,7 +26,10 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
 
-/** Commands as bytes: a version, a kind, the fields in the order of their record, a group first. */
+/**
+ * Encodes and decodes controller commands. The format is a version byte, a kind byte, and the
+ * fields in the order of the record's components. A group command starts with its group. Stateless.
+ */
 public final class CommandCodec {
     private static final int VERSION = 1;
 
@@ -41,8 +44,8 @@ public final class CommandCodec {
     private static final int CHANGE_KEY_VALUES = 9;
     private static final int CHANGE_STRATEGY = 10;
     private static final int CHANGE_VOTERS = 11;
-    private static final int EXTEND_REACH = 12;
-    private static final int NOTE_ELECTION = 13;
+    private static final int EXTEND_POSITION_LIMIT = 12;
+    private static final int RECORD_ELECTION = 13;
     private static final int CHANGE_TOPOLOGY = 14;
 
     private CommandCodec() {}
@@ -50,23 +53,25 @@ public final class CommandCodec {
     public static ByteBuffer encode(ControllerCommand command) {
         Encoder out = new Encoder();
         write(out, command);
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no command, or of
-     *     a version that is not known here
+     * Decodes a command.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static ControllerCommand decode(ByteBuffer bytes) {
-        return Decoder.all(bytes, CommandCodec::read);
+        return Decoder.decodeFully(bytes, CommandCodec::read);
     }
 
     static void write(Encoder out, ControllerCommand command) {
         out.tag(VERSION).tag(kind(command));
         switch (command) {
-            case GroupCommand ofGroup -> {
-                out.group(ofGroup.group());
-                write(out, ofGroup);
+            case GroupCommand groupCommand -> {
+                out.group(groupCommand.group());
+                write(out, groupCommand);
             }
             case ReplaceConfiguration replace ->
                     out.number(replace.request())
@@ -76,7 +81,7 @@ public final class CommandCodec {
                             .number(replace.rollsBackTo())
                             .texts(replace.values());
             case ChangeKeyValues change ->
-                    out.number(change.request())
+                    out.number(change.requestId())
                             .number(change.expectedRevision())
                             .texts(change.changes());
             case ChangeVoters change ->
@@ -90,7 +95,7 @@ public final class CommandCodec {
         switch (command) {
             case Configure configure -> out.each(configure.members(), Encoder::node);
             case Register register -> {
-                out.node(register.node()).number(register.start());
+                out.node(register.node()).number(register.incarnation());
                 RecordCodec.write(out, register.report());
             }
             case AlterInSync alter ->
@@ -106,7 +111,7 @@ public final class CommandCodec {
             case Reaffirm reaffirm -> out.number(reaffirm.expectedVersion());
             case PermitUnclean permit ->
                     out.number(permit.expectedVersion()).node(permit.candidate());
-            case ExtendReach extend -> out.number(extend.limit());
+            case ExtendPositionLimit extend -> out.number(extend.limit());
             case HandOver handOver -> {
                 out.node(handOver.master())
                         .term(handOver.term())
@@ -127,7 +132,7 @@ public final class CommandCodec {
         out.each(next.holders(), Encoder::node).text(next.strategy()).flag(next.isSelfElected());
     }
 
-    private static NextEra nextEra(Decoder in) {
+    private static NextEra nextEpoch(Decoder in) {
         return new NextEra(
                 in.term(),
                 in.term(),
@@ -145,13 +150,13 @@ public final class CommandCodec {
             case Elect elect -> ELECT;
             case Reaffirm reaffirm -> REAFFIRM;
             case PermitUnclean permit -> PERMIT_UNCLEAN;
-            case ExtendReach extend -> EXTEND_REACH;
+            case ExtendPositionLimit extend -> EXTEND_POSITION_LIMIT;
             case HandOver handOver -> HAND_OVER;
             case ChangeStrategy change -> CHANGE_STRATEGY;
             case ReplaceConfiguration replace -> REPLACE_CONFIGURATION;
             case ChangeKeyValues change -> CHANGE_KEY_VALUES;
             case ChangeVoters change -> CHANGE_VOTERS;
-            case NoteElection note -> NOTE_ELECTION;
+            case NoteElection note -> RECORD_ELECTION;
             case ChangeTopology change -> CHANGE_TOPOLOGY;
         };
     }
@@ -176,7 +181,7 @@ public final class CommandCodec {
                             in.texts());
             case CHANGE_KEY_VALUES -> new ChangeKeyValues(in.number(), in.number(), in.texts());
             case CHANGE_VOTERS -> new ChangeVoters(in.number(), RecordCodec.members(in));
-            case NOTE_ELECTION -> new NoteElection(in.group(), ElectionCodec.election(in));
+            case RECORD_ELECTION -> new NoteElection(in.group(), ElectionCodec.election(in));
             case CHANGE_TOPOLOGY -> TopologyCodec.command(in);
             default -> read(in, kind, in.group());
         };
@@ -203,7 +208,7 @@ public final class CommandCodec {
                             in.flag());
             case REAFFIRM -> new Reaffirm(group, in.number());
             case PERMIT_UNCLEAN -> new PermitUnclean(group, in.number(), in.node());
-            case EXTEND_REACH -> new ExtendReach(group, in.number());
+            case EXTEND_POSITION_LIMIT -> new ExtendPositionLimit(group, in.number());
             case HAND_OVER ->
                     new HandOver(
                             group,
@@ -212,7 +217,8 @@ public final class CommandCodec {
                             in.number(),
                             in.node(),
                             RecordCodec.end(in));
-            case CHANGE_STRATEGY -> new ChangeStrategy(group, in.node(), in.number(), nextEra(in));
+            case CHANGE_STRATEGY ->
+                    new ChangeStrategy(group, in.node(), in.number(), nextEpoch(in));
             default -> throw Decoder.unknown("command", kind);
         };
     }

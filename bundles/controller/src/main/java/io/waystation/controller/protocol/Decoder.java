@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Reads what {@link Encoder} wrote; what cannot be that is an {@code ERROR}. */
+/**
+ * Reads the fields that {@link Encoder} writes. Malformed input causes a {@link
+ * WaystationException} of category {@code ERROR}.
+ */
 final class Decoder {
     private final ByteBuffer bytes;
 
@@ -26,12 +29,12 @@ final class Decoder {
     }
 
     /**
-     * Reads a whole buffer.
+     * Decodes an entire buffer.
      *
-     * @throws WaystationException ({@code ERROR}) when it ends too early or too late, or holds what
-     *     cannot be
+     * @throws WaystationException ({@code ERROR}) if the buffer is truncated, has trailing bytes or
+     *     contains an invalid value
      */
-    static <T> T all(ByteBuffer bytes, Function<Decoder, T> read) {
+    static <T> T decodeFully(ByteBuffer bytes, Function<Decoder, T> read) {
         Decoder decoder = new Decoder(bytes.duplicate());
         T result = decoder.checked(read);
         Check.input(
@@ -50,10 +53,10 @@ final class Decoder {
         }
     }
 
-    static WaystationException unknown(String what, int number) {
+    static WaystationException unknown(String type, int number) {
         return new WaystationException(
                 WaystationException.Category.ERROR,
-                "The controller does not know the " + what + " " + number);
+                "The controller does not know the " + type + " " + number);
     }
 
     boolean hasRemaining() {
@@ -92,7 +95,7 @@ final class Decoder {
         return new NodeId(text());
     }
 
-    @Nullable NodeId nodeOrNone() {
+    @Nullable NodeId nullableNode() {
         String id = text();
         return id.isEmpty() ? null : new NodeId(id);
     }
@@ -112,11 +115,14 @@ final class Decoder {
         return items;
     }
 
-    <T> @Nullable T orNone(Function<Decoder, T> read) {
+    <T> @Nullable T nullable(Function<Decoder, T> read) {
         return flag() ? read.apply(this) : null;
     }
 
-    /** Whatever it counts, each takes a byte at least. */
+    /**
+     * Reads a length or an element count. It cannot exceed the remaining bytes, because each
+     * element occupies at least one byte.
+     */
     private int size() {
         int size = bytes.getInt();
         Check.input(

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The history of groups as bytes: the fields in the order of their record. */
+/**
+ * Encodes and decodes the election history, with the fields in the order of the records'
+ * components.
+ */
 final class ElectionCodec {
     private ElectionCodec() {}
 
@@ -31,7 +34,7 @@ final class ElectionCodec {
     static void write(Encoder out, Election election) {
         Times times = election.times();
         out.term(election.term())
-                .nodeOrNone(election.master())
+                .nullableNode(election.master())
                 .text(election.cause().name())
                 .number(times.lost())
                 .number(times.noticed())
@@ -47,14 +50,14 @@ final class ElectionCodec {
     static Election election(Decoder in) {
         return new Election(
                 in.term(),
-                in.nodeOrNone(),
+                in.nullableNode(),
                 cause(in.text()),
                 new Times(in.number(), in.number(), in.number(), in.number()),
                 new Votes((int) in.number(), (int) in.number()),
                 RecordCodec.map(in.each(each -> Map.entry(each.node(), each.number()))));
     }
 
-    /** One that a later version tells says nothing here. */
+    /** Parses a cause. A name from a newer release maps to {@link Cause#UNKNOWN}. */
     private static Cause cause(String name) {
         for (Cause cause : Cause.values()) {
             if (cause.name().equals(name)) {

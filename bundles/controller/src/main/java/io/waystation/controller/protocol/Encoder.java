@@ -12,19 +12,22 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Writes fields one after another, big-endian; grows as needed. {@link Decoder} reads them. */
+/**
+ * Writes big-endian fields sequentially into a buffer that grows as needed. {@link Decoder} reads
+ * them.
+ */
 final class Encoder {
-    private static final int FIRST_BYTES = 256;
+    private static final int INITIAL_BYTES = 256;
 
-    private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES);
+    private ByteBuffer bytes = ByteBuffer.allocate(INITIAL_BYTES);
 
-    /** What was written; nothing more may be. */
-    ByteBuffer done() {
+    /** Returns the encoded bytes. The encoder must not be used afterwards. */
+    ByteBuffer finish() {
         return bytes.flip();
     }
 
     Encoder tag(int unsignedByte) {
-        room(Byte.BYTES).put((byte) unsignedByte);
+        ensureCapacity(Byte.BYTES).put((byte) unsignedByte);
         return this;
     }
 
@@ -33,13 +36,13 @@ final class Encoder {
     }
 
     Encoder number(long number) {
-        room(Long.BYTES).putLong(number);
+        ensureCapacity(Long.BYTES).putLong(number);
         return this;
     }
 
     Encoder text(String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        room(Integer.BYTES + utf8.length).putInt(utf8.length).put(utf8);
+        ensureCapacity(Integer.BYTES + utf8.length).putInt(utf8.length).put(utf8);
         return this;
     }
 
@@ -56,8 +59,11 @@ final class Encoder {
         return text(node.value());
     }
 
-    /** No id is empty. */
-    Encoder nodeOrNone(@Nullable NodeId node) {
+    /**
+     * Writes a node id, or an empty string for null. This is unambiguous because ids are never
+     * empty.
+     */
+    Encoder nullableNode(@Nullable NodeId node) {
         return text(node == null ? "" : node.value());
     }
 
@@ -66,12 +72,12 @@ final class Encoder {
     }
 
     <T> Encoder each(Collection<T> items, BiConsumer<Encoder, T> write) {
-        room(Integer.BYTES).putInt(items.size());
+        ensureCapacity(Integer.BYTES).putInt(items.size());
         items.forEach(item -> write.accept(this, item));
         return this;
     }
 
-    <T> Encoder orNone(@Nullable T item, BiConsumer<Encoder, T> write) {
+    <T> Encoder nullable(@Nullable T item, BiConsumer<Encoder, T> write) {
         flag(item != null);
         if (item != null) {
             write.accept(this, item);
@@ -79,7 +85,7 @@ final class Encoder {
         return this;
     }
 
-    private ByteBuffer room(int length) {
+    private ByteBuffer ensureCapacity(int length) {
         if (bytes.remaining() < length) {
             int capacity = Math.max(2 * bytes.capacity(), bytes.position() + length);
             bytes = ByteBuffer.allocate(capacity).put(bytes.flip());

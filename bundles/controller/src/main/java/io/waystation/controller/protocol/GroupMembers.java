@@ -7,9 +7,9 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.Revision;
-import io.waystation.controller.protocol.Message.Placed;
-import io.waystation.controller.protocol.Message.SelfElected;
-import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
+import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.PlacementUpdate;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.Placement;
@@ -26,73 +26,85 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which nodes belong to each group, for the voter that leads: when they may come and go, and that
- * they learn of it.
+ * Reconciles each group's members with the desired members, and notifies the affected nodes. Used
+ * by the controller leader. Not thread-safe.
  */
 final class GroupMembers {
-    private static final long PLACE_AGAIN_NS = 1_000_000_000;
+    private static final long PLACEMENT_INTERVAL_NS = 1_000_000_000;
 
     private final VoterPorts ports;
-    private final HeardReplicas heard;
+    private final ReplicaTracker replicaTracker;
     private final SelfElectedGroups selfElected = new SelfElectedGroups();
-    private final Map<GroupName, Map<NodeId, Long>> placedNs = new HashMap<>();
+    private final Map<GroupName, Map<NodeId, Long>> placementSentNs = new HashMap<>();
 
-    GroupMembers(VoterPorts ports, HeardReplicas heard) {
+    GroupMembers(VoterPorts ports, ReplicaTracker replicaTracker) {
         this.ports = ports;
-        this.heard = heard;
-    }
-
-    /** The change towards who is wanted that can be made now; null when there is none. */
-    @Nullable ControllerCommand change(GroupRecord group, Configuration configuration) {
-        List<NodeId> wanted = group.wanted();
-        if (group.isSelfElected()) {
-            List<NodeId> told = selfElected.members(group.group(), wanted);
-            if (told.isEmpty()) {
-                return null;
-            }
-            return told.containsAll(wanted) || group.options().containsKey(Configuration.MEMBERS)
-                    ? new Configure(group.group(), told)
-                    : keepWanted(group, configuration);
-        }
-        return mayBecome(group, wanted) ? new Configure(group.group(), wanted) : null;
+        this.replicaTracker = replicaTracker;
     }
 
     /**
-     * Writes the desired members into the configuration. Until then they are the actual members,
-     * which lack a replica while it rejoins under a new member id: it would be removed for good.
+     * Returns the command that moves a group towards its desired members, or null if no change is
+     * possible now.
      */
-    private ReplaceConfiguration keepWanted(GroupRecord group, Configuration configuration) {
+    @Nullable ControllerCommand nextChange(GroupRecord group, Configuration configuration) {
+        List<NodeId> desired = group.wanted();
+        if (group.isSelfElected()) {
+            List<NodeId> reported = selfElected.members(group.group(), desired);
+            if (reported.isEmpty()) {
+                return null;
+            }
+            return reported.containsAll(desired)
+                            || group.options().containsKey(Configuration.MEMBERS)
+                    ? new Configure(group.group(), reported)
+                    : pinDesiredMembers(group, configuration);
+        }
+        return mayBecome(group, desired) ? new Configure(group.group(), desired) : null;
+    }
+
+    /**
+     * Writes the desired members into the configuration. Until then they default to the actual
+     * members, which omit a replica while it rejoins under a new member id, so that replica would
+     * be removed permanently.
+     */
+    private ReplaceConfiguration pinDesiredMembers(GroupRecord group, Configuration configuration) {
         Map<String, String> values = new HashMap<>(configuration.values());
         values.put(
                 Configuration.key(group.group(), Configuration.MEMBERS),
                 group.wanted().stream().map(NodeId::value).collect(Collectors.joining("+")));
-        // Equal commands within a second, so that a proposal in flight is not repeated each tick.
+        // Round to whole seconds, so that the command compares equal and is not proposed again at
+        // every tick.
         long timeMs = ports.wallMs() / 1_000 * 1_000;
         long revision = configuration.revision();
         return new ReplaceConfiguration(
                 timeMs + revision, "controller", timeMs, revision, Revision.NONE, values);
     }
 
-    /** Nobody who has all goes while one that has, and stays, is not heard of. */
-    private boolean mayBecome(GroupRecord group, List<NodeId> wanted) {
-        return wanted.containsAll(group.inSync())
+    /**
+     * Returns whether the members may change. An in-sync replica is removed only while all
+     * remaining in-sync replicas are reachable.
+     */
+    private boolean mayBecome(GroupRecord group, List<NodeId> desired) {
+        return desired.containsAll(group.inSync())
                 || group.inSync().stream()
-                        .filter(wanted::contains)
-                        .allMatch(heard.ends(group, ports.nowNs())::containsKey);
+                        .filter(desired::contains)
+                        .allMatch(replicaTracker.logEnds(group, ports.nowNs())::containsKey);
     }
 
-    /** Members that are not heard of may not know that they are. */
-    void invite(GroupRecord group, Topology topology) {
+    /**
+     * Sends the placement to members that send no heartbeats, because they may not know that they
+     * are members.
+     */
+    void notifyMissingMembers(GroupRecord group, Topology topology) {
         if (group.isSelfElected() && selfElected.isKnown(group.group())) {
-            List<NodeId> wanted = group.wanted();
-            wanted.stream()
-                    .filter(node -> !selfElected.isHeard(group.group(), node, ports.nowNs()))
-                    .forEach(node -> place(group, wanted, node));
-        } else if (!group.isNew() || isCreated(group, topology)) {
-            Set<NodeId> reachable = heard.ends(group, ports.nowNs()).keySet();
+            List<NodeId> desired = group.wanted();
+            desired.stream()
+                    .filter(node -> !selfElected.isReachable(group.group(), node, ports.nowNs()))
+                    .forEach(node -> sendPlacement(group, desired, node));
+        } else if (!group.isBeforeFirstElection() || isCreated(group, topology)) {
+            Set<NodeId> reachable = replicaTracker.logEnds(group, ports.nowNs()).keySet();
             group.members().stream()
                     .filter(member -> !reachable.contains(member))
-                    .forEach(member -> place(group, group.members(), member));
+                    .forEach(member -> sendPlacement(group, group.members(), member));
         }
     }
 
@@ -108,49 +120,59 @@ final class GroupMembers {
 
     private boolean isRunning(GroupRecord group, NodeId node) {
         return group.isSelfElected()
-                ? selfElected.isHeard(group.group(), node, ports.nowNs())
-                : heard.ends(group, ports.nowNs()).containsKey(node);
+                ? selfElected.isReachable(group.group(), node, ports.nowNs())
+                : replicaTracker.logEnds(group, ports.nowNs()).containsKey(node);
     }
 
-    /** Such a group is in no settings file, so even its first members must be notified. */
+    /**
+     * Returns whether a group was created at run time. Such a group is in no settings file, so even
+     * its first members must be notified.
+     */
     private static boolean isCreated(GroupRecord group, Topology topology) {
         GroupDefinition definition = topology.groups().get(group.group());
         return definition != null && definition.origin() == GroupDefinition.Origin.CREATED;
     }
 
-    /** Tells a node that it is no member. */
-    void dismiss(GroupRecord group, NodeId node) {
-        place(group, group.members(), node);
+    /** Notifies a node that it is not a member of the group. */
+    void notifyNonMember(GroupRecord group, NodeId node) {
+        sendPlacement(group, group.members(), node);
     }
 
-    /** Tells a node who are members, each second at the most. */
-    private void place(GroupRecord group, List<NodeId> members, NodeId node) {
-        Map<NodeId, Long> told = placedNs.computeIfAbsent(group.group(), key -> new HashMap<>());
-        Long lastNs = told.get(node);
-        if (lastNs == null || ports.nowNs() - lastNs > PLACE_AGAIN_NS) {
-            told.put(node, ports.nowNs());
-            ports.send(node, new Placed(new Placement(group.group(), members)));
+    /** Sends a group's members to a node, at most once a second. */
+    private void sendPlacement(GroupRecord group, List<NodeId> members, NodeId node) {
+        Map<NodeId, Long> sentNs =
+                placementSentNs.computeIfAbsent(group.group(), key -> new HashMap<>());
+        Long lastNs = sentNs.get(node);
+        if (lastNs == null || ports.nowNs() - lastNs > PLACEMENT_INTERVAL_NS) {
+            sentNs.put(node, ports.nowNs());
+            ports.send(node, new PlacementUpdate(new Placement(group.group(), members)));
         }
     }
 
-    /** Whoever is no member any more learns of it as others do; a master first moves them there. */
-    void hear(NodeId from, SelfElected asked, GroupRecord group) {
+    /**
+     * Responds to a self-electing replica with its desired state. A node is notified of its removal
+     * only after the group's master has removed it from the members.
+     */
+    void onDesiredStateRequest(NodeId from, DesiredStateRequest request, GroupRecord group) {
         if (group.isSelfElected()) {
-            selfElected.hear(from, asked, ports.nowNs());
+            selfElected.onReport(from, request, ports.nowNs());
         }
-        ports.send(from, new Wished(group.group(), group.wish()));
+        ports.send(from, new DesiredStateResponse(group.group(), group.desiredState()));
         if (!group.wanted().contains(from) && !group.members().contains(from)) {
-            dismiss(group, from);
+            notifyNonMember(group, from);
         }
     }
 
-    /** Another strategy goes on: what replicas have told is over. */
-    void forget(GroupName group) {
-        selfElected.forget(group);
+    /** Discards the reports of a group's self-electing replicas after a strategy change. */
+    void clearReports(GroupName group) {
+        selfElected.clear(group);
     }
 
-    /** Replicas that elect by themselves, as far as they have just been heard of. */
-    List<ReplicaView> selfElected(GroupRecord group) {
+    /**
+     * Returns the replicas of a self-electing group that have reported recently, or an empty list
+     * for other groups.
+     */
+    List<ReplicaView> selfElectedReplicas(GroupRecord group) {
         return group.isSelfElected()
                 ? selfElected.replicas(group.group(), ports.nowNs())
                 : List.of();

@@ -7,18 +7,26 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/** Who belongs to the voters' consensus, for the voter that leads it. Never blocks. */
+/** The leader's access to the membership of the controller's Raft group. Non-blocking. */
 public interface Membership {
 
-    /** Null while that changes, and while this voter does not lead. */
+    /**
+     * Returns the current members, or null while a change is in progress or this voter is not the
+     * leader.
+     */
     @Nullable RaftMembers members();
 
-    /** Nodes whose members have all that was committed lately, the one that leads among them. */
+    /**
+     * Returns the nodes, including the leader, whose members have all recently committed entries.
+     */
     Set<NodeId> upToDate();
 
-    /** Asks for one member more or less, or for a vote for one that had none. */
+    /**
+     * Requests one membership change: adding or removing a member, or promoting a learner to a
+     * voter.
+     */
     void change(RaftMembers members);
 
-    /** Lets another voter lead, if one can. */
+    /** Transfers the leadership to another voter, if possible. */
     void handOver();
 }

@@ -13,38 +13,39 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The way from the members that a consensus has to those that are wanted: one at a time, so that it
- * can commit at every step.
+ * Computes the next change from the Raft group's current members towards the desired ones. Members
+ * change one at a time, so that the group can commit at every step.
  *
- * @param self leads, and stays as long as it does
- * @param wanted nodes that shall vote
- * @param numbers which member each node is now, as far as it has said so
- * @param upToDate nodes that have all that was committed lately, {@code self} among them
+ * @param self the leader, which is never removed while it leads
+ * @param desired the desired voters
+ * @param numbers the current member number of each node that has reported one
+ * @param upToDate the nodes that have all recently committed entries, including {@code self}
  */
 record MembershipStep(
-        NodeId self, Set<NodeId> wanted, Map<NodeId, Integer> numbers, Set<NodeId> upToDate) {
+        NodeId self, Set<NodeId> desired, Map<NodeId, Integer> numbers, Set<NodeId> upToDate) {
 
     /**
-     * Who is not wanted goes, who has caught up gets a vote, who is missing begins to learn; null
-     * when nothing of that can be done now.
+     * Returns the members after the next step, or null if no step is safe now. In order of
+     * priority, a step removes an obsolete learner, promotes a learner that has caught up, adds a
+     * missing node as a learner, or removes an obsolete voter.
      */
-    @Nullable RaftMembers from(RaftMembers now) {
+    @Nullable RaftMembers next(RaftMembers current) {
         Stream<RaftMembers> fewerLearners =
-                now.learners().stream().filter(this::isGone).map(now::without);
+                current.learners().stream().filter(this::isObsolete).map(current::without);
         Stream<RaftMembers> moreVoters =
-                now.learners().stream()
+                current.learners().stream()
                         .filter(learner -> upToDate.contains(learner.node()))
-                        .map(now::withVoter);
+                        .map(current::withVoter);
         Stream<RaftMembers> moreLearners =
                 numbers.entrySet().stream()
-                        .filter(each -> wanted.contains(each.getKey()))
-                        .filter(each -> !now.include(each.getKey()))
+                        .filter(each -> desired.contains(each.getKey()))
+                        .filter(each -> !current.include(each.getKey()))
                         .map(each -> new RaftMember(each.getKey(), each.getValue()))
-                        .map(now::withLearner);
+                        .map(current::withLearner);
         Stream<RaftMembers> fewerVoters =
-                now.voters().stream()
-                        .filter(voter -> isGone(voter) && !voter.node().equals(self))
-                        .map(now::without);
+                current.voters().stream()
+                        .filter(voter -> isObsolete(voter) && !voter.node().equals(self))
+                        .map(current::without);
         return Stream.of(fewerLearners, moreVoters, moreLearners, fewerVoters)
                 .flatMap(Function.identity())
                 .filter(this::canCommit)
@@ -52,24 +53,27 @@ record MembershipStep(
                 .orElse(null);
     }
 
-    private boolean isGone(RaftMember member) {
-        return !wanted.contains(member.node()) || !isPresent(member);
+    private boolean isObsolete(RaftMember member) {
+        return !desired.contains(member.node()) || !isCurrent(member);
     }
 
-    private boolean isPresent(RaftMember member) {
-        return isPresent(member, numbers);
+    private boolean isCurrent(RaftMember member) {
+        return isCurrent(member, numbers);
     }
 
-    /** Whether a member's node is not another one by now, for all that nodes have said. */
-    static boolean isPresent(RaftMember member, Map<NodeId, Integer> numbers) {
+    /**
+     * Returns whether a member is still current, which is the case unless its node has reported
+     * another member number.
+     */
+    static boolean isCurrent(RaftMember member, Map<NodeId, Integer> numbers) {
         return numbers.getOrDefault(member.node(), member.number()) == member.number();
     }
 
     private boolean canCommit(RaftMembers next) {
-        long there =
+        long available =
                 next.voters().stream()
-                        .filter(voter -> isPresent(voter) && upToDate.contains(voter.node()))
+                        .filter(voter -> isCurrent(voter) && upToDate.contains(voter.node()))
                         .count();
-        return there >= VoterSet.majority(next.voters().size());
+        return available >= VoterSet.majority(next.voters().size());
     }
 }

@@ -2,7 +2,7 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.LastWord;
+import io.waystation.controller.LastReplicaReport;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterSet;
@@ -21,46 +21,53 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What nodes and voters tell each other. {@link MessageCodec} gives the bytes. */
+/**
+ * A message between cluster nodes and controller voters. {@link MessageCodec} defines the encoding.
+ */
 public sealed interface Message {
 
-    /** What a voter is told. */
+    /** A message addressed to a voter. */
     sealed interface ToVoter extends Message {}
 
-    /** What a node is told, voter or not. */
+    /** A message addressed to a node, whether or not it is a voter. */
     sealed interface ToNode extends Message {}
 
     /**
-     * From a node to every voter, again and again: one for all of its replicas.
+     * The periodic heartbeat that a node sends to every voter for all of its replicas.
      *
-     * @param number in the order of the beats of this life of the node
-     * @param voters version of the set of voters by which it counts the answers
+     * @param number the sequence number within this incarnation of the node
+     * @param voterSetVersion the version of the voter set against which the node counts
+     *     confirmations
      */
-    record Beats(long number, long voters, List<ReplicaBeat> replicas) implements ToVoter {}
+    record HeartbeatRequest(long number, long voterSetVersion, List<ReplicaHeartbeat> replicas)
+            implements ToVoter {}
 
     /**
-     * Of one replica.
+     * One replica's part of a heartbeat.
      *
-     * @param start tells this life of the replica from others
-     * @param report to register with, until it is known to be
-     * @param masterIn the term in which it is master and wants to be confirmed; null when it is not
-     * @param version of the decision that it knows, 0 for none
-     * @param end of its log now
-     * @param options that it obeys, by name
-     * @param limit up to which it answers producers alone, once a majority has confirmed this
+     * @param incarnation identifies the replica's incarnation
+     * @param report the data with which the leader registers the incarnation if it is not
+     *     registered yet
+     * @param masterTerm the term for which the replica requests a lease as master; null if it is
+     *     not master
+     * @param version the group version that the replica has applied; 0 for none
+     * @param end the replica's current log end
+     * @param options the replica's effective options, by name
+     * @param limit the position up to which the master may acknowledge unreplicated writes once a
+     *     majority has confirmed this heartbeat
      */
-    record ReplicaBeat(
+    record ReplicaHeartbeat(
             GroupName group,
-            long start,
+            long incarnation,
             ReplicaReport report,
-            @Nullable Term masterIn,
+            @Nullable Term masterTerm,
             long version,
             LogEnd end,
             Map<String, String> options,
             long limit) {
         /**
-         * A key of {@code options} while the replica has not caught up with a master since its
-         * start. It is no option; earlier releases ignore it there.
+         * A marker key in {@code options} that is present until the replica has caught up with a
+         * master after its start. It is not a real option, and earlier releases ignore it.
          */
         static final String UNVERIFIED = "unverified";
 
@@ -70,125 +77,140 @@ public sealed interface Message {
     }
 
     /**
-     * From a voter to a node: its answer to a beat, or what was decided just now.
+     * A voter's response to a heartbeat, or its unsolicited notification of new decisions.
      *
-     * @param number of the beat, 0 without one
+     * @param number the heartbeat's sequence number; 0 for a notification
      */
     record Told(long number, List<Answer> answers) implements ToNode {}
 
     /**
-     * About one replica of the node.
+     * One replica's part of a heartbeat response.
      *
-     * @param start of the replica, as it is registered
-     * @param confirmedIn the term in which the beat is confirmed; null when it is not
-     * @param news a decision that the replica does not know; null without one
+     * @param incarnation the replica's registered incarnation
+     * @param confirmedIn the term for which the heartbeat is confirmed; null if it is not confirmed
+     * @param newDecision a decision that the replica has not applied yet, or null
      */
     record Answer(
             GroupName group,
-            long start,
+            long incarnation,
             @Nullable Term confirmedIn,
-            @Nullable GroupDecision news) {}
+            @Nullable GroupDecision newDecision) {}
 
     /**
-     * Asks for a command.
+     * A request that the controller leader propose a command.
      *
-     * @param isPassedOn whether a voter sent it to the one that leads
+     * @param isForwarded whether a voter has forwarded the request to the leader
      */
-    record Request(ControllerCommand command, boolean isPassedOn) implements ToVoter {}
+    record Request(ControllerCommand command, boolean isForwarded) implements ToVoter {}
 
-    /** From the voter that leads to a node that asked for it: everybody knows this by now. */
+    /** The leader's acknowledgement that an election report has been committed. */
     record Noted(NoteElection note) implements ToNode {}
 
-    /** From the voter that leads to every voter: has your promise run out? */
-    record Questions(List<Question> questions) implements ToVoter {}
-
     /**
-     * @param toAgree version of a decision that the voter shall agree to end; 0 for none
+     * The leader's request to every voter to report whether its lease promises have expired, and
+     * optionally to agree to elections.
      */
-    record Question(GroupName group, long toAgree) {}
-
-    /** A voter's answer to {@link Questions}. */
-    record Opinions(List<Opinion> opinions) implements ToVoter {}
+    record VoteRequest(List<GroupVoteRequest> groups) implements ToVoter {}
 
     /**
-     * @param version of the decision that the voter knows, which this is about
-     * @param hasRunOut whether no promise of its stands in the way of an election
-     * @param hasAgreed whether it has agreed, durably, to end that decision
-     */
-    record Opinion(GroupName group, long version, boolean hasRunOut, boolean hasAgreed) {}
-
-    /** From a voter to a node: these vote now. */
-    record Electorate(VoterSet voters) implements ToNode {}
-
-    /**
-     * From the voter that leads to every node, again and again.
+     * One group's part of a vote request.
      *
-     * @param hasPart whether it votes or shall vote
+     * @param versionToEnd the group version at which the voter should agree to an election; 0 for a
+     *     non-binding poll
      */
-    record RollCall(boolean hasPart) implements ToVoter {}
+    record GroupVoteRequest(GroupName group, long versionToEnd) {}
+
+    /** A voter's response to {@link VoteRequest}. */
+    record VoteResponse(List<GroupVote> votes) implements ToVoter {}
 
     /**
-     * The answer to {@link RollCall} of a node that has a member of the voters' consensus.
+     * One group's part of a vote response.
      *
-     * @param number of the member
-     * @param version of the set of voters that it knows, durably
-     * @param isSettled whether it has known that for longer than a promise lasts
+     * @param version the group version that the voter has applied, to which the vote refers
+     * @param hasExpired whether all of the voter's lease promises for the group have expired
+     * @param hasAgreed whether the voter has durably agreed to an election at that version
      */
-    record Enrolled(int number, long version, boolean isSettled) implements ToVoter {}
+    record GroupVote(GroupName group, long version, boolean hasExpired, boolean hasAgreed) {}
+
+    /** A voter's notification to a node of the current voter set. */
+    record VoterSetUpdate(VoterSet voters) implements ToNode {}
 
     /**
-     * From a node that shall vote and knows of no decision yet to the others with which the
-     * controller is begun.
-     */
-    record Newcomer() implements ToVoter {}
-
-    /**
-     * From a node to every voter, repeatedly: its replica of a group cannot be opened. Sent from
-     * feature level 3 on.
-     */
-    record Unavailable(GroupName group) implements ToVoter {}
-
-    /** From a node to every voter: what do you know? */
-    record Inquiry(long number) implements ToVoter {}
-
-    /**
-     * A voter's answer to an {@link Inquiry}.
+     * The leader's periodic request to every node to report its membership of the controller's Raft
+     * group.
      *
-     * @param leader of the voters, as it knows; null for none
-     * @param replicas that it hears of
-     * @param lastWords of those and of others
+     * @param isIncluded whether the node is a current or desired member
      */
-    record Knowledge(
+    record MembershipRequest(boolean isIncluded) implements ToVoter {}
+
+    /**
+     * The response to {@link MembershipRequest} from a node that runs a member of the controller's
+     * Raft group.
+     *
+     * @param memberNumber the node's member number
+     * @param voterSetVersion the version of the voter set that the node has stored durably
+     * @param isSettled whether the node has known that set for longer than a lease promise lasts
+     */
+    record MembershipResponse(int memberNumber, long voterSetVersion, boolean isSettled)
+            implements ToVoter {}
+
+    /**
+     * A node's periodic notice to its peers that it has no controller state. The initial voters
+     * create the controller once all peers have sent it.
+     */
+    record EmptyNodeNotice() implements ToVoter {}
+
+    /**
+     * A node's periodic notice to every voter that its replica of a group cannot be opened. Sent
+     * from feature level 3 on.
+     */
+    record ReplicaUnavailable(GroupName group) implements ToVoter {}
+
+    /** A node's request to every voter for the controller state. */
+    record StateRequest(long number) implements ToVoter {}
+
+    /**
+     * A voter's response to {@link StateRequest}.
+     *
+     * @param leader the controller leader as the voter knows it, or null
+     * @param replicas the replicas that the voter can currently reach
+     * @param lastReports the last reports of all replicas, including unreachable ones
+     */
+    record StateResponse(
             long number,
             @Nullable NodeId leader,
             ControllerState state,
             List<ReplicaView> replicas,
-            List<LastWord> lastWords)
+            List<LastReplicaReport> lastReports)
             implements ToNode {}
 
     /**
-     * From the node where an operator is to that of a master: give your mastership to another.
+     * A request to a master's node to hand over to another replica, sent for an operator or by the
+     * controller leader.
      *
-     * @param version of the decision that it is meant for; 0 where the strategy elects by itself
+     * @param version the group version for which the request is valid; 0 for a self-electing group
      */
-    record HandOverOrder(GroupName group, long version, NodeId candidate) implements ToNode {}
+    record HandOverRequest(GroupName group, long version, NodeId candidate) implements ToNode {}
 
     /**
-     * From a node to every voter, again and again: it has a replica that elects by itself, and asks
-     * what is wanted of it.
+     * A self-electing replica's periodic status report and request for its desired state, sent to
+     * every voter.
      *
-     * @param members of the group, as its master tells; nobody where it is not
-     * @param options that it obeys, as in {@link ReplicaView}
+     * @param members the group's members if the replica is master; otherwise empty
+     * @param options the replica's effective options, as in {@link ReplicaView}
      */
-    record SelfElected(GroupName group, List<NodeId> members, Map<String, String> options)
+    record DesiredStateRequest(GroupName group, List<NodeId> members, Map<String, String> options)
             implements ToVoter {
-        /** Key of the log end among the options. It is no option; earlier releases ignore it. */
+        /**
+         * The key under which {@code options} carries the log end. It is not a real option, and
+         * earlier releases ignore it.
+         */
         private static final String END = "logEnd";
 
-        SelfElected withEnd(LogEnd end) {
+        DesiredStateRequest withEnd(LogEnd end) {
             Map<String, String> all = new TreeMap<>(options);
             all.put(END, end.index() + " " + end.term().value() + " " + end.position());
-            return new SelfElected(group, members, all);
+            return new DesiredStateRequest(group, members, all);
         }
 
         /** Returns the end of the replica's log; an earlier release reports an empty one. */
@@ -201,19 +223,22 @@ public sealed interface Message {
         }
 
         /** Returns the options without the log end. */
-        Map<String, String> obeyed() {
-            Map<String, String> obeyed = new TreeMap<>(options);
-            obeyed.remove(END);
-            return obeyed;
+        Map<String, String> effectiveOptions() {
+            Map<String, String> effective = new TreeMap<>(options);
+            effective.remove(END);
+            return effective;
         }
     }
 
-    /** The answer of the voter that leads to {@link SelfElected}. */
-    record Wished(GroupName group, GroupWish wish) implements ToNode {}
+    /**
+     * The leader's response to {@link DesiredStateRequest}. Voters also send it when a group's
+     * strategy epoch changes.
+     */
+    record DesiredStateResponse(GroupName group, GroupWish desiredState) implements ToNode {}
 
     /**
-     * From the voter that leads to a node that should have a replica and is not heard of, or has
-     * one and should not.
+     * The leader's notification of a group's members, sent to a member that does not report, or to
+     * a node that hosts a replica but is not a member.
      */
-    record Placed(Placement placement) implements ToNode {}
+    record PlacementUpdate(Placement placement) implements ToNode {}
 }

@@ -1,30 +1,30 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.LastWord;
+import io.waystation.controller.LastReplicaReport;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.protocol.Message.Answer;
-import io.waystation.controller.protocol.Message.Beats;
-import io.waystation.controller.protocol.Message.Electorate;
-import io.waystation.controller.protocol.Message.Enrolled;
-import io.waystation.controller.protocol.Message.HandOverOrder;
-import io.waystation.controller.protocol.Message.Inquiry;
-import io.waystation.controller.protocol.Message.Knowledge;
-import io.waystation.controller.protocol.Message.Newcomer;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
+import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.EmptyNodeNotice;
+import io.waystation.controller.protocol.Message.GroupVote;
+import io.waystation.controller.protocol.Message.GroupVoteRequest;
+import io.waystation.controller.protocol.Message.HandOverRequest;
+import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.MembershipRequest;
+import io.waystation.controller.protocol.Message.MembershipResponse;
 import io.waystation.controller.protocol.Message.Noted;
-import io.waystation.controller.protocol.Message.Opinion;
-import io.waystation.controller.protocol.Message.Opinions;
-import io.waystation.controller.protocol.Message.Placed;
-import io.waystation.controller.protocol.Message.Question;
-import io.waystation.controller.protocol.Message.Questions;
-import io.waystation.controller.protocol.Message.ReplicaBeat;
+import io.waystation.controller.protocol.Message.PlacementUpdate;
+import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.ReplicaUnavailable;
 import io.waystation.controller.protocol.Message.Request;
-import io.waystation.controller.protocol.Message.RollCall;
-import io.waystation.controller.protocol.Message.SelfElected;
+import io.waystation.controller.protocol.Message.StateRequest;
+import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.controller.protocol.Message.Told;
-import io.waystation.controller.protocol.Message.Unavailable;
-import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.controller.protocol.Message.VoteRequest;
+import io.waystation.controller.protocol.Message.VoteResponse;
+import io.waystation.controller.protocol.Message.VoterSetUpdate;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.GroupWish;
@@ -34,102 +34,114 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 
-/** Messages as bytes: a version, a kind, the fields in the order of their record. */
+/**
+ * Encodes and decodes messages. The format is a version byte, a kind byte, and the fields,
+ * generally in the order of the record's components. Stateless.
+ */
 public final class MessageCodec {
     private static final int VERSION = 5;
 
-    private static final int BEATS = 1;
-    private static final int TOLD = 2;
-    private static final int REQUEST = 3;
-    private static final int QUESTIONS = 4;
-    private static final int OPINIONS = 5;
-    private static final int INQUIRY = 6;
-    private static final int KNOWLEDGE = 7;
-    private static final int HAND_OVER = 8;
-    private static final int PLACED = 9;
-    private static final int SELF_ELECTED = 10;
-    private static final int WISHED = 11;
-    private static final int ELECTORATE = 12;
-    private static final int ROLL_CALL = 13;
-    private static final int ENROLLED = 14;
-    private static final int NEWCOMER = 15;
-    private static final int NOTED = 16;
-    private static final int UNAVAILABLE = 17;
+    private static final int HEARTBEAT_REQUEST = 1;
+    private static final int HEARTBEAT_RESPONSE = 2;
+    private static final int COMMAND_REQUEST = 3;
+    private static final int VOTE_REQUEST = 4;
+    private static final int VOTE_RESPONSE = 5;
+    private static final int STATE_REQUEST = 6;
+    private static final int STATE_RESPONSE = 7;
+    private static final int HAND_OVER_REQUEST = 8;
+    private static final int PLACEMENT_UPDATE = 9;
+    private static final int DESIRED_STATE_REQUEST = 10;
+    private static final int DESIRED_STATE_RESPONSE = 11;
+    private static final int VOTER_SET_UPDATE = 12;
+    private static final int MEMBERSHIP_REQUEST = 13;
+    private static final int MEMBERSHIP_RESPONSE = 14;
+    private static final int EMPTY_NODE_NOTICE = 15;
+    private static final int ELECTION_RECORDED = 16;
+    private static final int REPLICA_UNAVAILABLE = 17;
 
     private MessageCodec() {}
 
     public static ByteBuffer encode(Message message) {
         Encoder out = new Encoder().tag(VERSION);
         switch (message) {
-            case Beats beats ->
-                    out.tag(BEATS)
-                            .number(beats.number())
-                            .number(beats.voters())
-                            .each(beats.replicas(), MessageCodec::write);
-            case Told told ->
-                    out.tag(TOLD).number(told.number()).each(told.answers(), MessageCodec::write);
+            case HeartbeatRequest heartbeatRequest ->
+                    out.tag(HEARTBEAT_REQUEST)
+                            .number(heartbeatRequest.number())
+                            .number(heartbeatRequest.voterSetVersion())
+                            .each(heartbeatRequest.replicas(), MessageCodec::write);
+            case Told heartbeatResponse ->
+                    out.tag(HEARTBEAT_RESPONSE)
+                            .number(heartbeatResponse.number())
+                            .each(heartbeatResponse.answers(), MessageCodec::write);
             case Request request -> {
-                out.tag(REQUEST).flag(request.isPassedOn());
+                out.tag(COMMAND_REQUEST).flag(request.isForwarded());
                 CommandCodec.write(out, request.command());
             }
-            case Questions questions ->
-                    out.tag(QUESTIONS).each(questions.questions(), MessageCodec::write);
-            case Opinions opinions ->
-                    out.tag(OPINIONS).each(opinions.opinions(), MessageCodec::write);
-            case Inquiry inquiry -> out.tag(INQUIRY).number(inquiry.number());
-            case Knowledge knowledge -> {
-                out.tag(KNOWLEDGE).number(knowledge.number()).nodeOrNone(knowledge.leader());
-                RecordCodec.write(out, knowledge.state());
-                out.each(knowledge.replicas(), MessageCodec::write)
-                        .each(knowledge.lastWords(), MessageCodec::write);
-                TopologyCodec.writeTrailer(out, knowledge.state().topology());
+            case VoteRequest voteRequest ->
+                    out.tag(VOTE_REQUEST).each(voteRequest.groups(), MessageCodec::write);
+            case VoteResponse voteResponse ->
+                    out.tag(VOTE_RESPONSE).each(voteResponse.votes(), MessageCodec::write);
+            case StateRequest stateRequest -> out.tag(STATE_REQUEST).number(stateRequest.number());
+            case StateResponse stateResponse -> {
+                out.tag(STATE_RESPONSE)
+                        .number(stateResponse.number())
+                        .nullableNode(stateResponse.leader());
+                RecordCodec.write(out, stateResponse.state());
+                out.each(stateResponse.replicas(), MessageCodec::write)
+                        .each(stateResponse.lastReports(), MessageCodec::write);
+                TopologyCodec.writeTrailer(out, stateResponse.state().topology());
             }
-            case HandOverOrder order ->
-                    out.tag(HAND_OVER)
-                            .group(order.group())
-                            .number(order.version())
-                            .node(order.candidate());
-            case Placed placed ->
-                    out.tag(PLACED)
-                            .group(placed.placement().group())
-                            .each(placed.placement().members(), Encoder::node);
-            case SelfElected asked ->
-                    out.tag(SELF_ELECTED)
-                            .group(asked.group())
-                            .each(asked.members(), Encoder::node)
-                            .texts(asked.options());
-            case Wished wished -> {
-                GroupWish wish = wished.wish();
-                out.tag(WISHED)
-                        .group(wished.group())
-                        .each(wish.members(), Encoder::node)
-                        .each(wish.drained(), Encoder::node)
-                        .texts(wish.options());
-                RecordCodec.write(out, wish.era());
+            case HandOverRequest handOver ->
+                    out.tag(HAND_OVER_REQUEST)
+                            .group(handOver.group())
+                            .number(handOver.version())
+                            .node(handOver.candidate());
+            case PlacementUpdate placementUpdate ->
+                    out.tag(PLACEMENT_UPDATE)
+                            .group(placementUpdate.placement().group())
+                            .each(placementUpdate.placement().members(), Encoder::node);
+            case DesiredStateRequest desiredStateRequest ->
+                    out.tag(DESIRED_STATE_REQUEST)
+                            .group(desiredStateRequest.group())
+                            .each(desiredStateRequest.members(), Encoder::node)
+                            .texts(desiredStateRequest.options());
+            case DesiredStateResponse desiredStateResponse -> {
+                GroupWish desiredState = desiredStateResponse.desiredState();
+                out.tag(DESIRED_STATE_RESPONSE)
+                        .group(desiredStateResponse.group())
+                        .each(desiredState.members(), Encoder::node)
+                        .each(desiredState.drained(), Encoder::node)
+                        .texts(desiredState.options());
+                RecordCodec.write(out, desiredState.era());
             }
-            case Electorate electorate ->
-                    RecordCodec.write(out.tag(ELECTORATE), electorate.voters());
-            case RollCall call -> out.tag(ROLL_CALL).flag(call.hasPart());
-            case Enrolled enrolled ->
-                    out.tag(ENROLLED)
-                            .number(enrolled.number())
-                            .number(enrolled.version())
-                            .flag(enrolled.isSettled());
-            case Newcomer newcomer -> out.tag(NEWCOMER);
-            case Unavailable unavailable -> out.tag(UNAVAILABLE).group(unavailable.group());
-            case Noted noted ->
+            case VoterSetUpdate voterSetUpdate ->
+                    RecordCodec.write(out.tag(VOTER_SET_UPDATE), voterSetUpdate.voters());
+            case MembershipRequest membershipRequest ->
+                    out.tag(MEMBERSHIP_REQUEST).flag(membershipRequest.isIncluded());
+            case MembershipResponse membershipResponse ->
+                    out.tag(MEMBERSHIP_RESPONSE)
+                            .number(membershipResponse.memberNumber())
+                            .number(membershipResponse.voterSetVersion())
+                            .flag(membershipResponse.isSettled());
+            case EmptyNodeNotice notice -> out.tag(EMPTY_NODE_NOTICE);
+            case ReplicaUnavailable unavailable ->
+                    out.tag(REPLICA_UNAVAILABLE).group(unavailable.group());
+            case Noted recorded ->
                     ElectionCodec.write(
-                            out.tag(NOTED).group(noted.note().group()), noted.note().election());
+                            out.tag(ELECTION_RECORDED).group(recorded.note().group()),
+                            recorded.note().election());
         }
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no message, or of
-     *     a version that is not known here
+     * Decodes a message.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static Message decode(ByteBuffer bytes) {
-        return Decoder.all(bytes, MessageCodec::read);
+        return Decoder.decodeFully(bytes, MessageCodec::read);
     }
 
     private static Message read(Decoder in) {
@@ -137,86 +149,94 @@ public final class MessageCodec {
         FormatVersion.check("A controller message", version, VERSION);
         int kind = in.tag();
         return switch (kind) {
-            case BEATS -> new Beats(in.number(), in.number(), in.each(MessageCodec::beat));
-            case TOLD -> new Told(in.number(), in.each(MessageCodec::answer));
-            case REQUEST -> {
-                boolean isPassedOn = in.flag();
-                yield new Request(CommandCodec.read(in), isPassedOn);
+            case HEARTBEAT_REQUEST ->
+                    new HeartbeatRequest(
+                            in.number(), in.number(), in.each(MessageCodec::replicaHeartbeat));
+            case HEARTBEAT_RESPONSE ->
+                    new Told(in.number(), in.each(MessageCodec::replicaResponse));
+            case COMMAND_REQUEST -> {
+                boolean isForwarded = in.flag();
+                yield new Request(CommandCodec.read(in), isForwarded);
             }
-            case QUESTIONS ->
-                    new Questions(in.each(each -> new Question(each.group(), each.number())));
-            case OPINIONS ->
-                    new Opinions(
+            case VOTE_REQUEST ->
+                    new VoteRequest(
+                            in.each(each -> new GroupVoteRequest(each.group(), each.number())));
+            case VOTE_RESPONSE ->
+                    new VoteResponse(
                             in.each(
                                     each ->
-                                            new Opinion(
+                                            new GroupVote(
                                                     each.group(),
                                                     each.number(),
                                                     each.flag(),
                                                     each.flag())));
-            case INQUIRY -> new Inquiry(in.number());
-            case KNOWLEDGE -> knowledge(in);
-            case HAND_OVER -> new HandOverOrder(in.group(), in.number(), in.node());
-            case PLACED -> new Placed(new Placement(in.group(), in.each(Decoder::node)));
-            case SELF_ELECTED -> new SelfElected(in.group(), in.each(Decoder::node), in.texts());
-            case WISHED ->
-                    new Wished(
+            case STATE_REQUEST -> new StateRequest(in.number());
+            case STATE_RESPONSE -> stateResponse(in);
+            case HAND_OVER_REQUEST -> new HandOverRequest(in.group(), in.number(), in.node());
+            case PLACEMENT_UPDATE ->
+                    new PlacementUpdate(new Placement(in.group(), in.each(Decoder::node)));
+            case DESIRED_STATE_REQUEST ->
+                    new DesiredStateRequest(in.group(), in.each(Decoder::node), in.texts());
+            case DESIRED_STATE_RESPONSE ->
+                    new DesiredStateResponse(
                             in.group(),
                             new GroupWish(
                                     in.each(Decoder::node),
                                     new HashSet<>(in.each(Decoder::node)),
                                     in.texts(),
-                                    RecordCodec.era(in)));
-            case ELECTORATE -> new Electorate(RecordCodec.voters(in));
-            case ROLL_CALL -> new RollCall(in.flag());
-            case ENROLLED -> new Enrolled((int) in.number(), in.number(), in.flag());
-            case NEWCOMER -> new Newcomer();
-            case UNAVAILABLE -> new Unavailable(in.group());
-            case NOTED -> new Noted(new NoteElection(in.group(), ElectionCodec.election(in)));
+                                    RecordCodec.strategyEpoch(in)));
+            case VOTER_SET_UPDATE -> new VoterSetUpdate(RecordCodec.voters(in));
+            case MEMBERSHIP_REQUEST -> new MembershipRequest(in.flag());
+            case MEMBERSHIP_RESPONSE ->
+                    new MembershipResponse((int) in.number(), in.number(), in.flag());
+            case EMPTY_NODE_NOTICE -> new EmptyNodeNotice();
+            case REPLICA_UNAVAILABLE -> new ReplicaUnavailable(in.group());
+            case ELECTION_RECORDED ->
+                    new Noted(new NoteElection(in.group(), ElectionCodec.election(in)));
             default -> throw Decoder.unknown("message", kind);
         };
     }
 
-    private static void write(Encoder out, ReplicaBeat beat) {
-        out.group(beat.group()).number(beat.start());
-        RecordCodec.write(out, beat.report());
-        out.orNone(beat.masterIn(), Encoder::term).number(beat.version());
-        RecordCodec.write(out, beat.end());
-        out.texts(beat.options()).number(beat.limit());
+    private static void write(Encoder out, ReplicaHeartbeat heartbeat) {
+        out.group(heartbeat.group()).number(heartbeat.incarnation());
+        RecordCodec.write(out, heartbeat.report());
+        out.nullable(heartbeat.masterTerm(), Encoder::term).number(heartbeat.version());
+        RecordCodec.write(out, heartbeat.end());
+        out.texts(heartbeat.options()).number(heartbeat.limit());
     }
 
-    private static Knowledge knowledge(Decoder in) {
+    private static StateResponse stateResponse(Decoder in) {
         long number = in.number();
-        NodeId leader = in.nodeOrNone();
+        NodeId leader = in.nullableNode();
         ControllerState state = RecordCodec.state(in);
         List<ReplicaView> replicas = in.each(MessageCodec::replica);
-        List<LastWord> lastWords = in.each(MessageCodec::lastWord);
-        return new Knowledge(
-                number, leader, state.with(TopologyCodec.trailer(in)), replicas, lastWords);
+        List<LastReplicaReport> lastReports = in.each(MessageCodec::lastReport);
+        return new StateResponse(
+                number, leader, state.with(TopologyCodec.trailer(in)), replicas, lastReports);
     }
 
-    private static ReplicaBeat beat(Decoder in) {
-        return new ReplicaBeat(
+    private static ReplicaHeartbeat replicaHeartbeat(Decoder in) {
+        return new ReplicaHeartbeat(
                 in.group(),
                 in.number(),
                 RecordCodec.report(in),
-                in.orNone(Decoder::term),
+                in.nullable(Decoder::term),
                 in.number(),
                 RecordCodec.end(in),
                 in.texts(),
                 in.number());
     }
 
-    private static void write(Encoder out, LastWord word) {
-        out.group(word.group())
-                .node(word.node())
-                .number(word.position())
-                .number(word.limit())
-                .number(word.agoMs());
+    private static void write(Encoder out, LastReplicaReport report) {
+        out.group(report.group())
+                .node(report.node())
+                .number(report.position())
+                .number(report.limit())
+                .number(report.ageMs());
     }
 
-    private static LastWord lastWord(Decoder in) {
-        return new LastWord(in.group(), in.node(), in.number(), in.number(), in.number());
+    private static LastReplicaReport lastReport(Decoder in) {
+        return new LastReplicaReport(in.group(), in.node(), in.number(), in.number(), in.number());
     }
 
     private static void write(Encoder out, ReplicaView replica) {
@@ -231,29 +251,29 @@ public final class MessageCodec {
         return new ReplicaView(in.group(), in.node(), in.number(), in.texts(), RecordCodec.end(in));
     }
 
-    private static void write(Encoder out, Answer answer) {
-        out.group(answer.group())
-                .number(answer.start())
-                .orNone(answer.confirmedIn(), Encoder::term)
-                .orNone(answer.news(), RecordCodec::write);
+    private static void write(Encoder out, Answer response) {
+        out.group(response.group())
+                .number(response.incarnation())
+                .nullable(response.confirmedIn(), Encoder::term)
+                .nullable(response.newDecision(), RecordCodec::write);
     }
 
-    private static Answer answer(Decoder in) {
+    private static Answer replicaResponse(Decoder in) {
         return new Answer(
                 in.group(),
                 in.number(),
-                in.orNone(Decoder::term),
-                in.orNone(RecordCodec::decision));
+                in.nullable(Decoder::term),
+                in.nullable(RecordCodec::decision));
     }
 
-    private static void write(Encoder out, Question question) {
-        out.group(question.group()).number(question.toAgree());
+    private static void write(Encoder out, GroupVoteRequest request) {
+        out.group(request.group()).number(request.versionToEnd());
     }
 
-    private static void write(Encoder out, Opinion opinion) {
-        out.group(opinion.group())
-                .number(opinion.version())
-                .flag(opinion.hasRunOut())
-                .flag(opinion.hasAgreed());
+    private static void write(Encoder out, GroupVote vote) {
+        out.group(vote.group())
+                .number(vote.version())
+                .flag(vote.hasExpired())
+                .flag(vote.hasAgreed());
     }
 }

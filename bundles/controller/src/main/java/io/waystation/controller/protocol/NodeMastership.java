@@ -9,16 +9,16 @@ import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.VoterSet;
-import io.waystation.controller.protocol.Message.Beats;
-import io.waystation.controller.protocol.Message.Electorate;
-import io.waystation.controller.protocol.Message.HandOverOrder;
-import io.waystation.controller.protocol.Message.Knowledge;
+import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.HandOverRequest;
+import io.waystation.controller.protocol.Message.HeartbeatRequest;
 import io.waystation.controller.protocol.Message.Noted;
-import io.waystation.controller.protocol.Message.Placed;
+import io.waystation.controller.protocol.Message.PlacementUpdate;
+import io.waystation.controller.protocol.Message.ReplicaUnavailable;
 import io.waystation.controller.protocol.Message.Request;
+import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.controller.protocol.Message.Told;
-import io.waystation.controller.protocol.Message.Unavailable;
-import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.controller.protocol.Message.VoterSetUpdate;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
@@ -42,43 +42,48 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A node's end of mastership, for all of its replicas: beats to every voter, and hands over what
- * comes back. Thread-safe; what replicas hear they hear on one thread.
+ * A node's client of the controller. It sends heartbeats for all local replicas to every voter and
+ * dispatches the responses. Thread-safe; replicas receive all callbacks on one executor.
  */
 public final class NodeMastership implements MastershipProvider, AutoCloseable {
     private static final int TASKS_MAX = 10_000;
-    private static final long ASK_AGAIN_NS = 500_000_000;
-    private static final long TELL_AGAIN_NS = 1_000_000_000;
-    private static final int TELL_TRIES = 10;
+    private static final long DESIRED_STATE_INTERVAL_NS = 500_000_000;
+    private static final long REPORT_RETRY_NS = 1_000_000_000;
+    private static final int REPORT_ATTEMPTS = 10;
 
     private final NodeId self;
     private final LeaseTimes times;
     private final NodeEnvironment environment;
     private final NodePorts ports;
     private final SerialExecutor executor;
-    private final Inquiries inquiries;
+    private final AdminClient admin;
 
     private volatile Consumer<Placement> placements = placement -> {};
 
-    // By tasks of the executor alone:
+    // The following fields are confined to the executor.
     private VoterSet voters;
     private final Map<GroupName, ReplicaMastership> replicas = new TreeMap<>();
 
-    /** Those whose strategy elects by itself: they only ask what is wanted of them. */
+    /**
+     * The replicas of self-electing groups. They send no heartbeats and only request their desired
+     * state.
+     */
     private final Map<GroupName, ReplicaMastership> selfElected = new TreeMap<>();
 
-    /** What was told of elections, and perhaps nobody has kept yet. */
-    private final Set<NoteElection> untold = new HashSet<>();
+    /** The election reports that the controller leader has not acknowledged yet. */
+    private final Set<NoteElection> unacknowledgedReports = new HashSet<>();
 
     /** Groups whose replica on this node cannot be opened. */
     private final Set<GroupName> unavailable = new ConcurrentSkipListSet<>();
 
-    private long lastBeat;
-    private boolean isBeatDue;
-    private long askedNs;
+    private long lastHeartbeatNumber;
+    private boolean isHeartbeatQueued;
+    private long desiredStateRequestedNs;
 
     /**
-     * @param voters with whom the controller begins; those that there are tell of others
+     * Creates the client and starts its heartbeats.
+     *
+     * @param voters the initial voters, from which the node learns the current voter set
      */
     public NodeMastership(
             NodeId self,
@@ -87,17 +92,20 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
             NodeEnvironment environment,
             NodePorts ports) {
         this.self = self;
-        this.voters = begunWith(voters);
+        this.voters = initialVoterSet(voters);
         this.times = times;
         this.environment = environment;
         this.ports = ports;
         this.executor = environment.executor("mastership", TASKS_MAX);
-        this.inquiries = new Inquiries(() -> this.voters.nodes(), ports, executor);
-        executor.execute(this::beatAgain);
+        this.admin = new AdminClient(() -> this.voters.nodes(), ports, executor);
+        executor.execute(this::tickPeriodically);
     }
 
-    /** No voter confirms anything that counts by that: it tells of the set that there is. */
-    private static VoterSet begunWith(List<NodeId> voters) {
+    /**
+     * Returns a placeholder set with version 0. Voters confirm no heartbeat that carries this
+     * version, and respond with the current set instead.
+     */
+    private static VoterSet initialVoterSet(List<NodeId> voters) {
         return new VoterSet(
                 0, voters.stream().collect(Collectors.toMap(Function.identity(), voter -> 0)));
     }
@@ -110,7 +118,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
             Map<String, String> ownOptions) {
         unavailable.remove(group);
         return new ReplicaMastership(
-                new ReplicaMastership.Life(
+                new ReplicaMastership.Incarnation(
                         group, self, identity, logEnd, ownOptions, environment.random().nextLong()),
                 this);
     }
@@ -125,69 +133,73 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         placements = watcher;
     }
 
-    /** What an operator at this node can ask. */
+    /** Returns the administrative operations for this node. */
     public MastershipAdmin admin() {
-        return inquiries;
+        return admin;
     }
 
-    /** The configuration document, for an operator at this node. */
+    /** Returns this node's client of the configuration document. */
     public ConfigurationDocument configuration() {
-        return new ConfigurationChanges(inquiries, this);
+        return new ConfigurationClient(admin, this);
     }
 
-    /** What the consoles of the cluster share, for the one of this node. */
+    /** Returns this node's client of the consoles' key-value store. */
     public KeyValueStore keyValues() {
-        return new KeyValueChanges(inquiries, this);
+        return new KeyValueClient(admin, this);
     }
 
-    /** Returns the means to change the topology from this node. */
+    /** Returns this node's client for topology changes. */
     public TopologyAdmin topology() {
-        return new TopologyChanges(inquiries, this);
+        return new TopologyClient(admin, this);
     }
 
-    /** A message has come from a node, perhaps from this one. */
+    /** Handles a message from any node, including this one, on the executor. */
     public void receive(NodeId from, Message.ToNode message) {
         executor.execute(
                 () -> {
                     switch (message) {
-                        case Told told -> told(from, told);
-                        case Knowledge knowledge -> inquiries.answered(from, knowledge);
-                        case HandOverOrder order -> {
+                        case Told response -> onHeartbeatResponse(from, response);
+                        case StateResponse stateResponse ->
+                                admin.onStateResponse(from, stateResponse);
+                        case HandOverRequest handOver -> {
                             ReplicaMastership replica =
                                     replicas.getOrDefault(
-                                            order.group(), selfElected.get(order.group()));
+                                            handOver.group(), selfElected.get(handOver.group()));
                             if (replica != null) {
-                                replica.handOver(order);
+                                replica.handOver(handOver);
                             }
                         }
-                        case Electorate electorate -> changeVoters(electorate.voters());
-                        case Placed placed -> placements.accept(placed.placement());
-                        case Wished wished -> {
-                            ReplicaMastership replica = selfElected.get(wished.group());
+                        case VoterSetUpdate voterSetUpdate -> changeVoters(voterSetUpdate.voters());
+                        case PlacementUpdate placementUpdate ->
+                                placements.accept(placementUpdate.placement());
+                        case DesiredStateResponse desiredStateResponse -> {
+                            ReplicaMastership replica =
+                                    selfElected.get(desiredStateResponse.group());
                             if (replica != null) {
-                                replica.want(wished.wish());
+                                replica.onDesiredState(desiredStateResponse.desiredState());
                             }
                         }
-                        case Noted noted -> untold.remove(noted.note());
+                        case Noted recorded -> unacknowledgedReports.remove(recorded.note());
                     }
                 });
     }
 
-    private void changeVoters(VoterSet now) {
-        if (now.version() > voters.version()) {
-            voters = now;
-            replicas.values().forEach(replica -> replica.changeVoters(now.nodes()));
-            beatSoon();
+    private void changeVoters(VoterSet newVoters) {
+        if (newVoters.version() > voters.version()) {
+            voters = newVoters;
+            replicas.values().forEach(replica -> replica.changeVoters(newVoters.nodes()));
+            queueHeartbeat();
         }
     }
 
-    private void told(NodeId voter, Told told) {
-        told.answers()
+    private void onHeartbeatResponse(NodeId voter, Told response) {
+        response.answers()
                 .forEach(
-                        answer -> {
-                            ReplicaMastership replica = replicas.get(answer.group());
+                        replicaResponse -> {
+                            ReplicaMastership replica = replicas.get(replicaResponse.group());
                             if (replica != null) {
-                                replica.told(voter, told.number(), answer);
+                                replica.onHeartbeatResponse(
+                                        voter, response.number(), replicaResponse);
                             }
                         });
     }
@@ -197,7 +209,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         executor.close();
     }
 
-    // --- for replicas
+    // --- Methods for the local replicas
 
     SerialExecutor executor() {
         return executor;
@@ -219,75 +231,85 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         return voters.nodes();
     }
 
-    void joined(ReplicaMastership replica) {
+    void addReplica(ReplicaMastership replica) {
         replicas.put(replica.group(), replica);
-        beatSoon();
+        queueHeartbeat();
     }
 
-    void ordered(ReplicaMastership replica) {
+    void addSelfElectedReplica(ReplicaMastership replica) {
         selfElected.put(replica.group(), replica);
     }
 
-    void left(ReplicaMastership replica) {
+    void removeReplica(ReplicaMastership replica) {
         replicas.remove(replica.group(), replica);
         selfElected.remove(replica.group(), replica);
     }
 
-    /** Asks all voters, of which some may be gone, until the sender hears that it is decided. */
-    void request(ControllerCommand command) {
+    /**
+     * Sends a command to all voters, because some may be unreachable. The caller must retry until
+     * it observes the outcome.
+     */
+    void sendCommand(ControllerCommand command) {
         voters.nodes().forEach(voter -> ports.send(voter, new Request(command, false)));
     }
 
     /**
-     * Tells something for the history of a group until the voter that leads has it, for ten seconds
-     * at the most: perhaps none does now.
+     * Sends a report for a group's election history. It is retried for up to ten seconds until the
+     * leader acknowledges it, because there may be no leader at the moment.
      */
-    void tell(GroupName group, Election election) {
+    void reportElection(GroupName group, Election election) {
         NoteElection note = new NoteElection(group, election);
         executor.execute(
                 () -> {
-                    untold.add(note);
-                    tell(note, TELL_TRIES);
+                    unacknowledgedReports.add(note);
+                    reportElection(note, REPORT_ATTEMPTS);
                 });
     }
 
-    private void tell(NoteElection note, int tries) {
-        if (tries > 0 && untold.contains(note)) {
-            request(note);
-            executor.schedule(TELL_AGAIN_NS, () -> tell(note, tries - 1));
+    private void reportElection(NoteElection note, int attemptsLeft) {
+        if (attemptsLeft > 0 && unacknowledgedReports.contains(note)) {
+            sendCommand(note);
+            executor.schedule(REPORT_RETRY_NS, () -> reportElection(note, attemptsLeft - 1));
         } else {
-            untold.remove(note);
+            unacknowledgedReports.remove(note);
         }
     }
 
-    /** Does not wait for the next beat; one for all that want it. */
-    void beatSoon() {
-        if (!isBeatDue) {
-            isBeatDue = true;
-            executor.execute(this::beat);
+    /**
+     * Sends a heartbeat without waiting for the next interval. Calls before it is sent are
+     * coalesced.
+     */
+    void queueHeartbeat() {
+        if (!isHeartbeatQueued) {
+            isHeartbeatQueued = true;
+            executor.execute(this::sendHeartbeat);
         }
     }
 
-    private void beatAgain() {
-        beat();
-        askWhatIsWanted();
+    private void tickPeriodically() {
+        sendHeartbeat();
+        requestDesiredStates();
         sendUnavailable();
-        executor.schedule(times.beatNs(), this::beatAgain);
+        executor.schedule(times.beatNs(), this::tickPeriodically);
     }
 
-    /** Before level 3, elections wait for these replicas as for any missing one. */
+    /**
+     * Reports the replicas that cannot be opened. Below feature level 3 nothing is sent, and
+     * elections wait for them as for any missing replica.
+     */
     private void sendUnavailable() {
         if (!unavailable.isEmpty() && environment.features().isEnabled(FeatureLevel.V3)) {
             for (GroupName group : unavailable) {
-                voters.nodes().forEach(voter -> ports.send(voter, new Unavailable(group)));
+                voters.nodes().forEach(voter -> ports.send(voter, new ReplicaUnavailable(group)));
             }
         }
     }
 
-    private void askWhatIsWanted() {
+    private void requestDesiredStates() {
         long nowNs = ports.moment().monotonicNs();
-        if (!selfElected.isEmpty() && nowNs - askedNs >= ASK_AGAIN_NS) {
-            askedNs = nowNs;
+        if (!selfElected.isEmpty()
+                && nowNs - desiredStateRequestedNs >= DESIRED_STATE_INTERVAL_NS) {
+            desiredStateRequestedNs = nowNs;
             selfElected
                     .values()
                     .forEach(
@@ -295,21 +317,26 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
                                     voters.nodes()
                                             .forEach(
                                                     voter ->
-                                                            ports.send(voter, replica.question())));
+                                                            ports.send(
+                                                                    voter,
+                                                                    replica
+                                                                            .desiredStateRequest())));
         }
     }
 
-    private void beat() {
-        isBeatDue = false;
+    private void sendHeartbeat() {
+        isHeartbeatQueued = false;
         if (replicas.isEmpty()) {
             return;
         }
-        lastBeat++;
-        Beats beats =
-                new Beats(
-                        lastBeat,
+        lastHeartbeatNumber++;
+        HeartbeatRequest heartbeat =
+                new HeartbeatRequest(
+                        lastHeartbeatNumber,
                         voters.version(),
-                        replicas.values().stream().map(replica -> replica.beat(lastBeat)).toList());
-        voters.nodes().forEach(voter -> ports.send(voter, beats));
+                        replicas.values().stream()
+                                .map(replica -> replica.nextHeartbeat(lastHeartbeatNumber))
+                                .toList());
+        voters.nodes().forEach(voter -> ports.send(voter, heartbeat));
     }
 }

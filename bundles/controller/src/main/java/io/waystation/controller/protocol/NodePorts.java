@@ -3,12 +3,15 @@ package io.waystation.controller.protocol;
 import io.waystation.controller.MasterLease.Moment;
 import io.waystation.spi.NodeId;
 
-/** What a node's end of mastership has around it. Thread-safe. */
+/** The network and the clocks that {@link NodeMastership} uses. Thread-safe. */
 public interface NodePorts {
 
-    /** Sends a message, perhaps to this node itself, if that can be done now. Never blocks. */
+    /**
+     * Sends a message to any node, including this one. The message is dropped if it cannot be sent
+     * now. Never blocks.
+     */
     void send(NodeId to, Message message);
 
-    /** Now, by both clocks. */
+    /** Returns the current reading of the monotonic clock and the boot clock. */
     Moment moment();
 }

@@ -29,20 +29,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What is known of groups and replicas as bytes: the fields in the order of their record. */
+/**
+ * Encodes and decodes the controller's state for its database, snapshots and messages. Fields are
+ * written in the order of the records' components. Stateless.
+ */
 public final class RecordCodec {
     private static final int VERSION = 4;
 
     /**
-     * Without what masters may write and the history of elections, and with a permission that
-     * nobody could give.
+     * The format version without reserved positions and election history. It has an unused flag in
+     * place of the unclean candidate.
      */
-    private static final int VERSION_WITHOUT_REACH = 3;
+    private static final int VERSION_WITHOUT_RESERVATIONS = 3;
 
-    /** Without eras of groups, what consoles share, and the set of voters. */
-    private static final int VERSION_WITHOUT_ERAS = 2;
+    /**
+     * The format version that also lacks strategy epochs, the key-value store and the voter set.
+     */
+    private static final int VERSION_WITHOUT_EPOCHS = 2;
 
-    /** Without options of groups, and without a configuration document. */
+    /** The format version that also lacks group options and the configuration document. */
     private static final int VERSION_WITHOUT_OPTIONS = 1;
 
     private static final int ADOPTING = 0;
@@ -51,34 +56,38 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** As it is kept: with a version. */
+    /** Encodes a group for storage, preceded by the format version. */
     public static ByteBuffer encode(GroupRecord group) {
         Encoder out = new Encoder();
         write(out, group);
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no group, or of a
-     *     version that is not known here
+     * Decodes a stored group.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static GroupRecord decode(ByteBuffer bytes) {
-        return Decoder.all(bytes, RecordCodec::read);
+        return Decoder.decodeFully(bytes, RecordCodec::read);
     }
 
-    /** The configuration document as it is kept: with a version. */
+    /** Encodes the configuration document for storage, preceded by the format version. */
     public static ByteBuffer encode(Configuration configuration) {
         Encoder out = new Encoder().tag(VERSION);
         write(out, configuration);
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no document, or of
-     *     a version that is not known here
+     * Decodes a stored configuration document.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static Configuration decodeConfiguration(ByteBuffer bytes) {
-        return Decoder.all(
+        return Decoder.decodeFully(
                 bytes,
                 in -> {
                     version(in);
@@ -86,26 +95,28 @@ public final class RecordCodec {
                 });
     }
 
-    /** What consoles share as it is kept: with a version. */
+    /** Encodes the key-value store for storage, preceded by the format version. */
     public static ByteBuffer encode(KeyValues keyValues) {
         Encoder out = new Encoder().tag(VERSION);
         write(out, keyValues);
-        return out.done();
+        return out.finish();
     }
 
-    /** The history of elections as it is kept: with a version. */
+    /** Encodes the election history for storage, preceded by the format version. */
     public static ByteBuffer encode(Elections elections) {
         Encoder out = new Encoder().tag(VERSION);
         ElectionCodec.write(out, elections);
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no such history,
-     *     or of a version that is not known here
+     * Decodes a stored election history.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static Elections decodeElections(ByteBuffer bytes) {
-        return Decoder.all(
+        return Decoder.decodeFully(
                 bytes,
                 in -> {
                     int unused = version(in);
@@ -113,19 +124,21 @@ public final class RecordCodec {
                 });
     }
 
-    /** The set of voters as it is kept: with a version. */
+    /** Encodes the voter set for storage, preceded by the format version. */
     public static ByteBuffer encode(VoterSet voters) {
         Encoder out = new Encoder().tag(VERSION);
         write(out, voters);
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is nothing of that
-     *     kind, or of a version that is not known here
+     * Decodes a stored key-value store.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static KeyValues decodeKeyValues(ByteBuffer bytes) {
-        return Decoder.all(
+        return Decoder.decodeFully(
                 bytes,
                 in -> {
                     int unused = version(in);
@@ -136,7 +149,7 @@ public final class RecordCodec {
     private static void write(Encoder out, KeyValues keyValues) {
         out.number(keyValues.revision())
                 .texts(keyValues.values())
-                .each(keyValues.recent(), Encoder::number);
+                .each(keyValues.recentRequestIds(), Encoder::number);
     }
 
     private static KeyValues keyValues(Decoder in) {
@@ -144,11 +157,13 @@ public final class RecordCodec {
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is no set of voters,
-     *     or of a version that is not known here
+     * Decodes a stored voter set.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static VoterSet decodeVoters(ByteBuffer bytes) {
-        return Decoder.all(
+        return Decoder.decodeFully(
                 bytes,
                 in -> {
                     version(in);
@@ -156,22 +171,22 @@ public final class RecordCodec {
                 });
     }
 
-    /** As a snapshot of all that there is after the command of an index. */
+    /** Encodes a snapshot of the whole state after the command at the given log index. */
     public static ByteBuffer encode(long index, ControllerState state) {
         Encoder out = new Encoder().tag(VERSION).number(index);
         write(out, state);
         TopologyCodec.writeTrailer(out, state.topology());
-        return out.done();
+        return out.finish();
     }
 
     /**
-     * Reads a snapshot.
+     * Decodes a snapshot.
      *
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when this is none, or of a
-     *     version that is not known here
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or has an
+     *     unsupported version
      */
     public static Snapshot decodeSnapshot(ByteBuffer bytes) {
-        return Decoder.all(
+        return Decoder.decodeFully(
                 bytes,
                 in -> {
                     int version = version(in);
@@ -181,7 +196,9 @@ public final class RecordCodec {
     }
 
     /**
-     * @param index of the last command that the state has seen
+     * The controller's state at a log index.
+     *
+     * @param index the index of the last applied command
      */
     public record Snapshot(long index, ControllerState state) {}
 
@@ -201,11 +218,13 @@ public final class RecordCodec {
         List<GroupRecord> groups = in.each(RecordCodec::read);
         Configuration configuration =
                 version == VERSION_WITHOUT_OPTIONS ? Configuration.EMPTY : configuration(in);
-        boolean isOld = version <= VERSION_WITHOUT_ERAS;
+        boolean isOld = version <= VERSION_WITHOUT_EPOCHS;
         KeyValues keyValues = isOld ? KeyValues.EMPTY : keyValues(in);
         VoterSet voters = isOld ? VoterSet.NONE : voters(in);
         Elections elections =
-                version <= VERSION_WITHOUT_REACH ? Elections.NONE : ElectionCodec.elections(in);
+                version <= VERSION_WITHOUT_RESERVATIONS
+                        ? Elections.NONE
+                        : ElectionCodec.elections(in);
         return ControllerState.of(groups, configuration, voters).with(keyValues).with(elections);
     }
 
@@ -233,7 +252,7 @@ public final class RecordCodec {
                         configuration.history(),
                         (each, revision) ->
                                 each.number(revision.number())
-                                        .number(revision.request())
+                                        .number(revision.requestId())
                                         .text(revision.author())
                                         .number(revision.timeMs())
                                         .number(revision.rolledBackTo())
@@ -242,8 +261,8 @@ public final class RecordCodec {
 
     private static void change(Encoder out, Map.Entry<String, Change> change) {
         out.text(change.getKey())
-                .orNone(change.getValue().before(), Encoder::text)
-                .orNone(change.getValue().after(), Encoder::text);
+                .nullable(change.getValue().before(), Encoder::text)
+                .nullable(change.getValue().after(), Encoder::text);
     }
 
     private static Configuration configuration(Decoder in) {
@@ -262,7 +281,8 @@ public final class RecordCodec {
                         changes.put(
                                 each.text(),
                                 new Change(
-                                        each.orNone(Decoder::text), each.orNone(Decoder::text))));
+                                        each.nullable(Decoder::text),
+                                        each.nullable(Decoder::text))));
         return changes;
     }
 
@@ -272,7 +292,7 @@ public final class RecordCodec {
                 .each(group.members(), Encoder::node)
                 .number(group.version())
                 .term(group.term())
-                .nodeOrNone(group.master())
+                .nullableNode(group.master())
                 .tag(
                         switch (group.phase()) {
                             case ADOPTING -> ADOPTING;
@@ -282,7 +302,7 @@ public final class RecordCodec {
                 .each(group.inSync(), Encoder::node)
                 .each(group.leftInDoubt(), Encoder::node)
                 .each(group.registrations().entrySet(), RecordCodec::write)
-                .nodeOrNone(group.uncleanCandidate())
+                .nullableNode(group.uncleanCandidate())
                 .texts(group.options());
         write(out, group.era());
         write(out, group.reach());
@@ -295,39 +315,41 @@ public final class RecordCodec {
                 in.each(Decoder::node),
                 in.number(),
                 in.term(),
-                in.nodeOrNone(),
+                in.nullableNode(),
                 phase(in.tag()),
                 new HashSet<>(in.each(Decoder::node)),
                 new HashSet<>(in.each(Decoder::node)),
                 map(in.each(RecordCodec::registration)),
-                version <= VERSION_WITHOUT_REACH ? noneOf(in.flag()) : in.nodeOrNone(),
+                version <= VERSION_WITHOUT_RESERVATIONS
+                        ? discardFlag(in.flag())
+                        : in.nullableNode(),
                 version == VERSION_WITHOUT_OPTIONS ? Map.of() : in.texts(),
-                version <= VERSION_WITHOUT_ERAS ? Era.FIRST : era(in),
-                version <= VERSION_WITHOUT_REACH ? Reach.ANY : reach(in));
+                version <= VERSION_WITHOUT_EPOCHS ? Era.FIRST : strategyEpoch(in),
+                version <= VERSION_WITHOUT_RESERVATIONS ? Reach.ANY : reservedPositions(in));
     }
 
-    /** A field that is read and means nothing any more. */
-    private static @Nullable NodeId noneOf(boolean unused) {
+    /** Discards an obsolete flag of the older formats, and returns null. */
+    private static @Nullable NodeId discardFlag(boolean unused) {
         return null;
     }
 
-    private static void write(Encoder out, Reach reach) {
-        out.number(reach.start()).number(reach.limit());
+    private static void write(Encoder out, Reach reservation) {
+        out.number(reservation.start()).number(reservation.limit());
     }
 
-    private static Reach reach(Decoder in) {
+    private static Reach reservedPositions(Decoder in) {
         return new Reach(in.number(), in.number());
     }
 
-    static void write(Encoder out, Era era) {
-        out.text(era.strategy()).flag(era.isSelfElected()).term(era.since());
-        write(out, era.start());
+    static void write(Encoder out, Era epoch) {
+        out.text(epoch.strategy()).flag(epoch.isSelfElected()).term(epoch.since());
+        write(out, epoch.start());
         out.each(
-                era.founders().entrySet(),
-                (each, founder) -> each.node(founder.getKey()).text(founder.getValue()));
+                epoch.founders().entrySet(),
+                (each, member) -> each.node(member.getKey()).text(member.getValue()));
     }
 
-    static Era era(Decoder in) {
+    static Era strategyEpoch(Decoder in) {
         return new Era(
                 in.text(),
                 in.flag(),
@@ -357,10 +379,10 @@ public final class RecordCodec {
 
     private static void write(Encoder out, Map.Entry<NodeId, Registration> entry) {
         Registration registration = entry.getValue();
-        out.node(entry.getKey()).number(registration.number()).number(registration.start());
+        out.node(entry.getKey()).number(registration.number()).number(registration.incarnation());
         write(out, registration.report());
-        write(out, registration.known());
-        out.flag(registration.lacksTail());
+        write(out, registration.trustedIdentity());
+        out.flag(registration.mayLackTail());
     }
 
     private static Map.Entry<NodeId, Registration> registration(Decoder in) {
@@ -373,7 +395,7 @@ public final class RecordCodec {
         out.group(decision.group())
                 .number(decision.version())
                 .term(decision.term())
-                .nodeOrNone(decision.master())
+                .nullableNode(decision.master())
                 .each(decision.inSync(), Encoder::node)
                 .each(
                         decision.members().entrySet(),
@@ -388,12 +410,12 @@ public final class RecordCodec {
                 in.group(),
                 in.number(),
                 in.term(),
-                in.nodeOrNone(),
+                in.nullableNode(),
                 new HashSet<>(in.each(Decoder::node)),
                 map(in.each(each -> Map.entry(each.node(), each.number()))),
                 in.texts(),
-                era(in),
-                reach(in));
+                strategyEpoch(in),
+                reservedPositions(in));
     }
 
     static void write(Encoder out, ReplicaReport report) {

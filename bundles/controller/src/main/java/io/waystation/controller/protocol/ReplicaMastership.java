@@ -1,6 +1,6 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.Allowance;
+import io.waystation.controller.AsyncAckLimit;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.Election;
 import io.waystation.controller.Election.Cause;
@@ -12,9 +12,9 @@ import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.MasterLease;
 import io.waystation.controller.protocol.Message.Answer;
-import io.waystation.controller.protocol.Message.HandOverOrder;
-import io.waystation.controller.protocol.Message.ReplicaBeat;
-import io.waystation.controller.protocol.Message.SelfElected;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
+import io.waystation.controller.protocol.Message.HandOverRequest;
+import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -41,83 +41,85 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One life of one replica of this node. Everything but the lease belongs to the node's executor.
+ * The controller client of one incarnation of a local replica. The lease is guarded by a lock; all
+ * other non-volatile state is confined to the node's executor.
  */
 final class ReplicaMastership implements Mastership {
-    /** How long a hand-over may take before this replica goes on as master. */
+    /** How long a hand-over may take before this replica resumes as master. */
     private static final long HAND_OVER_NS = 2_000_000_000;
 
-    /** How long writes wait for a hand-over; well below the send timeout of clients. */
+    /** How long writes wait for a hand-over. This is well below the clients' send timeout. */
     private static final long WRITE_PAUSE_NS = 1_000_000_000;
 
-    /** Options that the broker obeys, whatever the strategy does. */
-    private static final Set<String> UNDER_EACH_STRATEGY =
+    /** The options that the broker applies under every replication strategy. */
+    private static final Set<String> STRATEGY_INDEPENDENT_OPTIONS =
             Set.of(GroupOptions.RETENTION_HOURS, GroupOptions.RETENTION_BYTES);
 
-    private final Life life;
+    private final Incarnation incarnation;
     private final NodeMastership node;
     private @Nullable ReplicaReport report;
     private @Nullable Consumer<GroupDecision> listener;
     private @Nullable GroupDecision latest;
-    private @Nullable Pending pending;
+    private @Nullable PendingCommand pending;
 
-    /** That the replica obeys. */
+    /** The replica's effective options. */
     private Map<String, String> options;
 
-    /** Of a strategy that elects by itself. */
+    /** The replica's callbacks if its group is self-electing, otherwise null. */
     private volatile @Nullable SelfElectedReplica selfElected;
 
-    /** Whether it gives its mastership away since it will take no more part. */
+    /** Whether this master is handing over because it is about to stop. */
     private volatile boolean isStopping;
 
     private volatile boolean isVerified = true;
 
     private final Object leaseLock = new Object();
     private @Nullable MasterLease lease;
-    private Allowance allowance = new Allowance();
-    private boolean isBeatAsked;
+    private AsyncAckLimit ackLimit = new AsyncAckLimit();
+    private boolean isHeartbeatRequested;
     private Term leaseTerm = Term.NONE;
-    private boolean hasGivenUp;
+    private boolean isLeaseReleased;
 
     /**
-     * When the hand-over was requested; kept after its success, as the replica steps down later.
+     * The monotonic time at which a hand-over paused writes. It is kept after a successful
+     * hand-over, because the replica steps down only later.
      */
     private volatile @Nullable Long pausedNs;
 
     private boolean hasLeft;
 
     /**
-     * What is known of it when it begins.
+     * The fixed properties of a replica's incarnation.
      *
-     * @param start tells it from others
+     * @param id a random id that distinguishes this incarnation from others
      */
-    record Life(
+    record Incarnation(
             GroupName group,
             NodeId node,
             ReplicaIdentity identity,
             Supplier<LogEnd> logEnd,
             Map<String, String> ownOptions,
-            long start) {}
+            long id) {}
 
     /**
-     * What is asked for until there is a newer decision.
+     * A command that is resent until a newer decision arrives.
      *
-     * @param untilNs monotonic; from then on the master only wants to be confirmed anew. {@link
-     *     Long#MAX_VALUE} for never
+     * @param deadlineNs the monotonic deadline after which the command is replaced with {@link
+     *     Reaffirm}, so that the master regains its lease; {@link Long#MAX_VALUE} for no deadline
      */
-    private record Pending(GroupCommand command, long version, long untilNs) {}
+    private record PendingCommand(GroupCommand command, long version, long deadlineNs) {}
 
-    ReplicaMastership(Life life, NodeMastership node) {
-        this.life = life;
+    ReplicaMastership(Incarnation incarnation, NodeMastership node) {
+        this.incarnation = incarnation;
         this.node = node;
-        this.options = life.ownOptions();
+        this.options = incarnation.ownOptions();
     }
 
     GroupName group() {
-        return life.group();
+        return incarnation.group();
     }
 
-    // --- for the replica, on any thread
+    // --- Methods that the replica calls from any thread
 
     @Override
     public void join(LogEnd end, Consumer<GroupDecision> decisions) {
@@ -125,10 +127,10 @@ final class ReplicaMastership implements Mastership {
                 .execute(
                         () -> {
                             Check.that(listener == null, "a replica joins twice");
-                            report = new ReplicaReport(life.identity(), end);
+                            report = new ReplicaReport(incarnation.identity(), end);
                             listener = decisions;
                             if (!hasLeft()) {
-                                node.joined(this);
+                                node.addReplica(this);
                             }
                         });
     }
@@ -145,7 +147,7 @@ final class ReplicaMastership implements Mastership {
                 .execute(
                         () -> {
                             if (!hasLeft()) {
-                                node.ordered(this);
+                                node.addSelfElectedReplica(this);
                             }
                         });
     }
@@ -154,12 +156,18 @@ final class ReplicaMastership implements Mastership {
     public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
         AlterInSync command =
                 new AlterInSync(
-                        life.group(), life.node(), expected.term(), expected.version(), inSync);
+                        incarnation.group(),
+                        incarnation.node(),
+                        expected.term(),
+                        expected.version(),
+                        inSync);
         node.executor()
                 .execute(
                         () -> {
                             if (latest != null && latest.version() == expected.version()) {
-                                ask(new Pending(command, expected.version(), Long.MAX_VALUE));
+                                submit(
+                                        new PendingCommand(
+                                                command, expected.version(), Long.MAX_VALUE));
                             }
                         });
     }
@@ -167,7 +175,7 @@ final class ReplicaMastership implements Mastership {
     @Override
     public long leaseUntilNs(Term term) {
         synchronized (leaseLock) {
-            return lease != null && !hasGivenUp && leaseTerm.equals(term)
+            return lease != null && !isLeaseReleased && leaseTerm.equals(term)
                     ? lease.untilNs(node.ports().moment())
                     : Long.MIN_VALUE;
         }
@@ -175,18 +183,18 @@ final class ReplicaMastership implements Mastership {
 
     @Override
     public boolean covers(Term term, long position) {
-        boolean isShort;
+        boolean isNearLimit;
         long limit;
         synchronized (leaseLock) {
             if (lease == null || !leaseTerm.equals(term)) {
                 return false;
             }
             limit = lease.limit();
-            isShort = !isBeatAsked && Allowance.isShort(limit, position);
-            isBeatAsked |= isShort;
+            isNearLimit = !isHeartbeatRequested && AsyncAckLimit.isNearLimit(limit, position);
+            isHeartbeatRequested |= isNearLimit;
         }
-        if (isShort) {
-            node.executor().execute(node::beatSoon);
+        if (isNearLimit) {
+            node.executor().execute(node::queueHeartbeat);
         }
         return position <= limit;
     }
@@ -219,17 +227,21 @@ final class ReplicaMastership implements Mastership {
         if (now != null) {
             now.members().keySet().stream()
                     .filter(member -> now.inSync().contains(member) && !now.isMaster(member))
-                    .filter(member -> Configuration.aversion(now.options(), member) == 0)
+                    .filter(member -> Configuration.masterPenalty(now.options(), member) == 0)
                     .findFirst()
                     .ifPresent(
-                            next -> handOver(new HandOverOrder(life.group(), now.version(), next)));
+                            next ->
+                                    handOver(
+                                            new HandOverRequest(
+                                                    incarnation.group(), now.version(), next)));
         }
     }
 
     @Override
     public void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
-        HandOverOrder order = new HandOverOrder(life.group(), expected.version(), successor);
-        node.executor().execute(() -> handOver(order, () -> common));
+        HandOverRequest request =
+                new HandOverRequest(incarnation.group(), expected.version(), successor);
+        node.executor().execute(() -> handOver(request, () -> common));
     }
 
     @Override
@@ -237,10 +249,10 @@ final class ReplicaMastership implements Mastership {
         node.executor()
                 .execute(
                         () ->
-                                node.request(
+                                node.sendCommand(
                                         new ChangeStrategy(
-                                                life.group(),
-                                                life.node(),
+                                                incarnation.group(),
+                                                incarnation.node(),
                                                 latest == null ? 0 : latest.version(),
                                                 next)));
     }
@@ -253,18 +265,19 @@ final class ReplicaMastership implements Mastership {
                 replica == null
                         ? 0
                         : now - TimeUnit.NANOSECONDS.toMillis(replica.withoutMasterNs());
-        node.tell(
-                life.group(),
+        node.reportElection(
+                incarnation.group(),
                 Election.served(
                         term,
-                        life.node(),
+                        incarnation.node(),
                         replica == null ? Cause.UNKNOWN : Cause.REPLICAS,
                         new Times(lost, lost, 0, now)));
     }
 
     @Override
     public void cutOff(Term term, long messages) {
-        node.tell(life.group(), Election.cutOff(term, life.node(), messages));
+        node.reportElection(
+                incarnation.group(), Election.cutOff(term, incarnation.node(), messages));
     }
 
     @Override
@@ -273,7 +286,7 @@ final class ReplicaMastership implements Mastership {
             hasLeft = true;
             lease = null;
         }
-        node.executor().execute(() -> node.left(this));
+        node.executor().execute(() -> node.removeReplica(this));
     }
 
     private boolean hasLeft() {
@@ -282,29 +295,32 @@ final class ReplicaMastership implements Mastership {
         }
     }
 
-    // --- for the node
+    // --- Methods that NodeMastership calls on its executor
 
-    /** What this replica has to say in the next beat; what waits for a decision is asked again. */
-    ReplicaBeat beat(long number) {
-        askAgain();
-        // Before the log end, so that a verified replica never reports an older one.
+    /**
+     * Returns this replica's part of the next heartbeat, and resends the pending command, if any.
+     */
+    ReplicaHeartbeat nextHeartbeat(long number) {
+        resendPending();
+        // Read the flag before the log end, so that a verified replica never reports a log end from
+        // before its verification.
         Map<String, String> reported = isVerified ? options : withUnverifiedMark();
-        LogEnd end = life.logEnd().get();
-        Term masterIn = null;
+        LogEnd end = incarnation.logEnd().get();
+        Term masterTerm = null;
         long limit = end.position();
         synchronized (leaseLock) {
             if (lease != null) {
-                masterIn = leaseTerm;
-                limit = allowance.ask(options.getOrDefault(GroupOptions.STRATEGY, ""), limit);
+                masterTerm = leaseTerm;
+                limit = ackLimit.nextLimit(options.getOrDefault(GroupOptions.STRATEGY, ""), limit);
                 lease.send(number, node.ports().moment(), limit);
-                isBeatAsked = false;
+                isHeartbeatRequested = false;
             }
         }
-        return new ReplicaBeat(
-                life.group(),
-                life.start(),
+        return new ReplicaHeartbeat(
+                incarnation.group(),
+                incarnation.id(),
                 Objects.requireNonNull(report),
-                masterIn,
+                masterTerm,
                 latest == null ? 0 : latest.version(),
                 end,
                 reported,
@@ -313,81 +329,87 @@ final class ReplicaMastership implements Mastership {
 
     private Map<String, String> withUnverifiedMark() {
         Map<String, String> marked = new TreeMap<>(options);
-        marked.put(ReplicaBeat.UNVERIFIED, "true");
+        marked.put(ReplicaHeartbeat.UNVERIFIED, "true");
         return marked;
     }
 
     /**
-     * What a replica that elects by itself tells and asks. It goes by another strategy only in
-     * another life.
+     * Returns a self-electing replica's request for its desired state. It reports the strategy with
+     * which it started, because a strategy change starts a new incarnation.
      */
-    SelfElected question() {
+    DesiredStateRequest desiredStateRequest() {
         SelfElectedReplica replica = Objects.requireNonNull(selfElected);
-        Map<String, String> obeyed = new TreeMap<>(options);
-        obeyed.keySet().retainAll(UNDER_EACH_STRATEGY);
-        obeyed.put(
-                GroupOptions.STRATEGY, life.ownOptions().getOrDefault(GroupOptions.STRATEGY, ""));
-        return new SelfElected(life.group(), List.copyOf(replica.members()), obeyed)
-                .withEnd(life.logEnd().get());
+        Map<String, String> effective = new TreeMap<>(options);
+        effective.keySet().retainAll(STRATEGY_INDEPENDENT_OPTIONS);
+        effective.put(
+                GroupOptions.STRATEGY,
+                incarnation.ownOptions().getOrDefault(GroupOptions.STRATEGY, ""));
+        return new DesiredStateRequest(
+                        incarnation.group(), List.copyOf(replica.members()), effective)
+                .withEnd(incarnation.logEnd().get());
     }
 
-    void want(GroupWish wish) {
-        options = over(wish.options());
-        Objects.requireNonNull(selfElected).want(wish);
+    void onDesiredState(GroupWish desiredState) {
+        options = withOverrides(desiredState.options());
+        Objects.requireNonNull(selfElected).want(desiredState);
     }
 
-    void told(NodeId voter, long beat, Answer answer) {
-        if (answer.start() != life.start()) {
+    void onHeartbeatResponse(NodeId voter, long heartbeatNumber, Answer response) {
+        if (response.incarnation() != incarnation.id()) {
             return;
         }
         synchronized (leaseLock) {
-            if (lease != null && leaseTerm.equals(answer.confirmedIn())) {
-                lease.confirm(beat, voter);
+            if (lease != null && leaseTerm.equals(response.confirmedIn())) {
+                lease.confirm(heartbeatNumber, voter);
             }
         }
-        GroupDecision news = answer.news();
-        if (news != null && (latest == null || news.version() > latest.version())) {
-            decided(news);
+        GroupDecision decision = response.newDecision();
+        if (decision != null && (latest == null || decision.version() > latest.version())) {
+            applyDecision(decision);
         }
     }
 
     void changeVoters(Set<NodeId> voters) {
         synchronized (leaseLock) {
             if (lease != null) {
-                lease.change(voters);
+                lease.changeVoters(voters);
             }
         }
     }
 
-    private void decided(GroupDecision decision) {
+    private void applyDecision(GroupDecision decision) {
         if (isStopping && latest != null && !latest.term().equals(decision.term())) {
             isStopping = false;
-            node.tell(life.group(), Election.because(decision.term(), Cause.STOPPED));
+            node.reportElection(
+                    incarnation.group(), Election.causedBy(decision.term(), Cause.STOPPED));
         }
         latest = decision;
-        options = over(decision.options());
+        options = withOverrides(decision.options());
         pending = null;
         if (hasLeft() || listener == null) {
             return;
         }
         if (updateLease(decision)) {
-            node.beatSoon();
+            node.queueHeartbeat();
         }
         listener.accept(decision);
     }
 
-    /** What the document says over the node's own settings. */
-    private Map<String, String> over(Map<String, String> document) {
-        Map<String, String> all = new TreeMap<>(life.ownOptions());
+    /** Returns the node's own options, overridden by those from the configuration document. */
+    private Map<String, String> withOverrides(Map<String, String> document) {
+        Map<String, String> all = new TreeMap<>(incarnation.ownOptions());
         all.putAll(document);
         return all;
     }
 
-    /** Whether there is a new lease to be confirmed. */
+    /**
+     * Creates, keeps or drops the lease according to a decision, and returns whether a new lease
+     * needs confirmation.
+     */
     private boolean updateLease(GroupDecision decision) {
         synchronized (leaseLock) {
-            hasGivenUp = false;
-            if (hasLeft || !decision.isMaster(life.node())) {
+            isLeaseReleased = false;
+            if (hasLeft || !decision.isMaster(incarnation.node())) {
                 lease = null;
                 return false;
             }
@@ -395,7 +417,7 @@ final class ReplicaMastership implements Mastership {
             boolean isNew = lease == null || !leaseTerm.equals(decision.term());
             if (isNew) {
                 lease = new MasterLease(node.times(), node.voters());
-                allowance = new Allowance();
+                ackLimit = new AsyncAckLimit();
                 leaseTerm = decision.term();
             }
             return isNew;
@@ -403,66 +425,71 @@ final class ReplicaMastership implements Mastership {
     }
 
     /**
-     * Gives up the lease first: under the present decision there is none any more, whatever becomes
-     * of the request. It goes on to beat, so that nobody is elected meanwhile.
+     * Starts a hand-over. The master first releases its lease and does not regain it at this group
+     * version, whatever the outcome. It keeps sending heartbeats, so that no election starts
+     * meanwhile.
      */
-    void handOver(HandOverOrder order) {
+    void handOver(HandOverRequest request) {
         SelfElectedReplica replica = selfElected;
         if (replica != null) {
-            replica.handOver(order.candidate());
+            replica.handOver(request.candidate());
         } else {
-            handOver(order, life.logEnd());
+            handOver(request, incarnation.logEnd());
         }
     }
 
     /**
-     * @param required supplies, once the lease is given up, the log end that the candidate needs
+     * Releases the lease and submits the hand-over, unless the request is stale or a hand-over is
+     * in flight.
+     *
+     * @param required supplies the log end that the candidate must reach; called after the lease is
+     *     released
      */
-    private void handOver(HandOverOrder order, Supplier<LogEnd> required) {
+    private void handOver(HandOverRequest request, Supplier<LogEnd> required) {
         GroupDecision now = latest;
-        boolean isUnderWay = pending != null && pending.command() instanceof HandOver;
-        if (isUnderWay
+        boolean isInFlight = pending != null && pending.command() instanceof HandOver;
+        if (isInFlight
                 || now == null
-                || now.version() != order.version()
-                || !now.isMaster(life.node())
-                || !now.inSync().contains(order.candidate())) {
+                || now.version() != request.version()
+                || !now.isMaster(incarnation.node())
+                || !now.inSync().contains(request.candidate())) {
             return;
         }
         synchronized (leaseLock) {
             pausedNs = node.environment().clock().monotonicNs();
-            hasGivenUp = true;
+            isLeaseReleased = true;
         }
         HandOver command =
                 new HandOver(
-                        life.group(),
-                        life.node(),
+                        incarnation.group(),
+                        incarnation.node(),
                         now.term(),
                         now.version(),
-                        order.candidate(),
+                        request.candidate(),
                         required.get());
-        ask(
-                new Pending(
+        submit(
+                new PendingCommand(
                         command,
                         now.version(),
                         node.ports().moment().monotonicNs() + HAND_OVER_NS));
     }
 
-    private void ask(Pending asked) {
-        pending = asked;
-        node.request(asked.command());
+    private void submit(PendingCommand next) {
+        pending = next;
+        node.sendCommand(next.command());
     }
 
-    private void askAgain() {
+    private void resendPending() {
         if (pending == null) {
             return;
         }
-        boolean isOver =
-                pending.untilNs() != Long.MAX_VALUE
-                        && node.ports().moment().monotonicNs() - pending.untilNs() >= 0;
-        if (isOver) {
-            Reaffirm reaffirm = new Reaffirm(life.group(), pending.version());
-            pending = new Pending(reaffirm, pending.version(), Long.MAX_VALUE);
+        boolean isExpired =
+                pending.deadlineNs() != Long.MAX_VALUE
+                        && node.ports().moment().monotonicNs() - pending.deadlineNs() >= 0;
+        if (isExpired) {
+            Reaffirm reaffirm = new Reaffirm(incarnation.group(), pending.version());
+            pending = new PendingCommand(reaffirm, pending.version(), Long.MAX_VALUE);
         }
-        node.request(pending.command());
+        node.sendCommand(pending.command());
     }
 }

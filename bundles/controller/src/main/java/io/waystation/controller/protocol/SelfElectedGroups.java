@@ -1,7 +1,7 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ReplicaView;
-import io.waystation.controller.protocol.Message.SelfElected;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
@@ -12,47 +12,50 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Groups whose strategy elects by itself, as their replicas tell the voter that leads. */
+/**
+ * Tracks the reports that the replicas of self-electing groups send to the controller leader. Not
+ * thread-safe.
+ */
 final class SelfElectedGroups {
-    private static final long SILENCE_NS_MAX = 3_000_000_000L;
+    private static final long REPORT_TIMEOUT_NS = 3_000_000_000L;
 
     private final Map<GroupName, List<NodeId>> members = new HashMap<>();
-    private final Map<GroupName, Map<NodeId, Heard>> heard = new HashMap<>();
+    private final Map<GroupName, Map<NodeId, Report>> reports = new HashMap<>();
 
-    private record Heard(SelfElected said, long timeNs) {}
+    private record Report(DesiredStateRequest request, long timeNs) {}
 
-    void hear(NodeId from, SelfElected said, long nowNs) {
-        heard.computeIfAbsent(said.group(), key -> new TreeMap<>())
-                .put(from, new Heard(said, nowNs));
-        if (!said.members().isEmpty()) {
-            members.put(said.group(), said.members());
+    void onReport(NodeId from, DesiredStateRequest request, long nowNs) {
+        reports.computeIfAbsent(request.group(), key -> new TreeMap<>())
+                .put(from, new Report(request, nowNs));
+        if (!request.members().isEmpty()) {
+            members.put(request.group(), request.members());
         }
     }
 
-    /** What was told about a group is over. */
-    void forget(GroupName group) {
+    /** Discards all reports for a group. */
+    void clear(GroupName group) {
         members.remove(group);
-        heard.remove(group);
+        reports.remove(group);
     }
 
-    /** Whether a group is one of them. */
+    /** Returns whether any replica of a group has reported as self-electing. */
     boolean isKnown(GroupName group) {
-        return heard.containsKey(group);
+        return reports.containsKey(group);
     }
 
-    /** Whether there is a replica on a node, that has just been heard of. */
-    boolean isHeard(GroupName group, NodeId node, long nowNs) {
-        Heard last = heard.getOrDefault(group, Map.of()).get(node);
-        return last != null && nowNs - last.timeNs <= SILENCE_NS_MAX;
+    /** Returns whether a node's replica has reported recently. */
+    boolean isReachable(GroupName group, NodeId node, long nowNs) {
+        Report last = reports.getOrDefault(group, Map.of()).get(node);
+        return last != null && nowNs - last.timeNs <= REPORT_TIMEOUT_NS;
     }
 
-    /** Those of a group that have just been heard of. */
+    /** Returns the replicas of a group that have reported recently. */
     List<ReplicaView> replicas(GroupName group, long nowNs) {
-        Map<NodeId, Heard> recent = new TreeMap<>(heard.getOrDefault(group, Map.of()));
-        recent.keySet().removeIf(node -> !isHeard(group, node, nowNs));
-        // Only a master names the members.
+        Map<NodeId, Report> recent = new TreeMap<>(reports.getOrDefault(group, Map.of()));
+        recent.keySet().removeIf(node -> !isReachable(group, node, nowNs));
+        // Only a master reports the members.
         boolean hasMaster =
-                recent.values().stream().anyMatch(each -> !each.said.members().isEmpty());
+                recent.values().stream().anyMatch(each -> !each.request.members().isEmpty());
         List<ReplicaView> views = new ArrayList<>();
         recent.forEach(
                 (node, last) ->
@@ -61,21 +64,22 @@ final class SelfElectedGroups {
                                         group,
                                         node,
                                         0,
-                                        last.said.obeyed(),
-                                        hasMaster ? LogEnd.EMPTY : last.said.end())));
+                                        last.request.effectiveOptions(),
+                                        hasMaster ? LogEnd.EMPTY : last.request.end())));
         return views;
     }
 
     /**
-     * Who belongs to a group, as a master has told; nobody before that.
+     * Returns the members that the group's master last reported, or an empty list before its first
+     * report.
      *
-     * @param wanted go first, in this order
+     * @param desired the desired members, which come first in the result, in this order
      */
-    List<NodeId> members(GroupName group, List<NodeId> wanted) {
-        List<NodeId> told = members.getOrDefault(group, List.of());
-        List<NodeId> ordered = new ArrayList<>(wanted);
-        ordered.retainAll(told);
-        told.stream().filter(node -> !ordered.contains(node)).sorted().forEach(ordered::add);
+    List<NodeId> members(GroupName group, List<NodeId> desired) {
+        List<NodeId> reported = members.getOrDefault(group, List.of());
+        List<NodeId> ordered = new ArrayList<>(desired);
+        ordered.retainAll(reported);
+        reported.stream().filter(node -> !ordered.contains(node)).sorted().forEach(ordered::add);
         return ordered;
     }
 }

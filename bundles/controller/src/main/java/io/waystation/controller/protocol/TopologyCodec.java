@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Encodes the topology and its changes: the fields in the order of their records. Stateless. */
+/**
+ * Encodes and decodes the topology and its changes, with the fields in the order of the records'
+ * components. Stateless.
+ */
 public final class TopologyCodec {
     private static final int VERSION = 1;
 
@@ -33,7 +36,7 @@ public final class TopologyCodec {
     private TopologyCodec() {}
 
     public static ByteBuffer encode(Topology topology) {
-        return write(new Encoder(), topology).done();
+        return write(new Encoder(), topology).finish();
     }
 
     /**
@@ -43,10 +46,13 @@ public final class TopologyCodec {
      *     newer release
      */
     public static Topology decode(ByteBuffer bytes) {
-        return Decoder.all(bytes, TopologyCodec::topology);
+        return Decoder.decodeFully(bytes, TopologyCodec::topology);
     }
 
-    /** Ends a snapshot or message. An empty topology adds no bytes, as feature level 1 requires. */
+    /**
+     * Appends the topology to a snapshot or message. An empty topology adds no bytes, as feature
+     * level 1 requires.
+     */
     static void writeTrailer(Encoder out, Topology topology) {
         if (!topology.isEmpty()) {
             write(out, topology);
@@ -66,7 +72,7 @@ public final class TopologyCodec {
                 .each(topology.removedNodes(), Encoder::node)
                 .each(topology.groups().values(), TopologyCodec::write)
                 .each(topology.deletedGroups(), Encoder::group)
-                .orNone(topology.jmsHome(), Encoder::group);
+                .nullable(topology.jmsHome(), Encoder::group);
     }
 
     private static Topology topology(Decoder in) {
@@ -79,7 +85,7 @@ public final class TopologyCodec {
                 Set.copyOf(in.each(Decoder::node)),
                 index(in.each(TopologyCodec::group), GroupDefinition::name),
                 Set.copyOf(in.each(Decoder::group)),
-                in.orNone(Decoder::group));
+                in.nullable(Decoder::group));
     }
 
     private static Encoder write(Encoder out, NodeInfo node) {
@@ -156,7 +162,7 @@ public final class TopologyCodec {
                                     start.replacements().entrySet(),
                                     (each, entry) ->
                                             each.group(entry.getKey()).node(entry.getValue()))
-                            .nodeOrNone(start.voter());
+                            .nullableNode(start.voter());
             case TopologyChange.CancelDecommission cancel ->
                     out.tag(CANCEL_DECOMMISSION).node(cancel.node());
             case TopologyChange.ContinueDecommission _ -> out.tag(CONTINUE_DECOMMISSION);
@@ -180,7 +186,7 @@ public final class TopologyCodec {
             case DELETE_GROUP -> new TopologyChange.DeleteGroup(in.group());
             case DECOMMISSION ->
                     new TopologyChange.Decommission(
-                            in.node(), map(in, Decoder::group, Decoder::node), in.nodeOrNone());
+                            in.node(), map(in, Decoder::group, Decoder::node), in.nullableNode());
             case CANCEL_DECOMMISSION -> new TopologyChange.CancelDecommission(in.node());
             case CONTINUE_DECOMMISSION -> new TopologyChange.ContinueDecommission();
             default -> throw Decoder.unknown("topology change", kind);

@@ -7,22 +7,22 @@ import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterPromises;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.Message.Answer;
-import io.waystation.controller.protocol.Message.Beats;
-import io.waystation.controller.protocol.Message.Enrolled;
-import io.waystation.controller.protocol.Message.Inquiry;
-import io.waystation.controller.protocol.Message.Knowledge;
-import io.waystation.controller.protocol.Message.Newcomer;
-import io.waystation.controller.protocol.Message.Opinion;
-import io.waystation.controller.protocol.Message.Opinions;
-import io.waystation.controller.protocol.Message.Question;
-import io.waystation.controller.protocol.Message.Questions;
-import io.waystation.controller.protocol.Message.ReplicaBeat;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
+import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.EmptyNodeNotice;
+import io.waystation.controller.protocol.Message.GroupVote;
+import io.waystation.controller.protocol.Message.GroupVoteRequest;
+import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.MembershipRequest;
+import io.waystation.controller.protocol.Message.MembershipResponse;
+import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.ReplicaUnavailable;
 import io.waystation.controller.protocol.Message.Request;
-import io.waystation.controller.protocol.Message.RollCall;
-import io.waystation.controller.protocol.Message.SelfElected;
+import io.waystation.controller.protocol.Message.StateRequest;
+import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.controller.protocol.Message.Told;
-import io.waystation.controller.protocol.Message.Unavailable;
-import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.controller.protocol.Message.VoteRequest;
+import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.raft.RaftMember;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -35,32 +35,32 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One voter of the controller: it answers beats with promises, agrees to the end of decisions, and
- * tells of new ones. When the consensus has chosen it to lead it does the work of a {@link
- * LeadingVoter}, too.
+ * One voter of the controller. It confirms heartbeats with lease promises, agrees to elections, and
+ * notifies nodes of new decisions. While it is the Raft leader, it also runs a {@link
+ * ControllerLeader}.
  *
- * <p>Not thread-safe: one caller at a time.
+ * <p>Not thread-safe.
  */
 public final class Voter {
     private final RaftMember self;
     private final VoterOptions options;
     private final VoterPorts ports;
     private final VoterPromises promises;
-    private final VoterChanges voterChanges;
-    private final ElectionWitness witness;
-    private final Map<GroupName, Long> keptAgreed;
-    private final HeardReplicas heard = new HeardReplicas();
+    private final VoterReconfiguration reconfiguration;
+    private final ElectionObserver electionObserver;
+    private final Map<GroupName, Long> storedAgreements;
+    private final ReplicaTracker replicaTracker = new ReplicaTracker();
     private ControllerState state;
 
-    /** Null while another voter leads. */
-    private @Nullable LeadingVoter lead;
+    /** The leader role, or null while this voter is not the leader. */
+    private @Nullable ControllerLeader leaderRole;
 
     /**
-     * A new life of a voter.
+     * Starts a new incarnation of a voter.
      *
-     * @param self one that lost its disk is another member from then on
-     * @param state that it has applied
-     * @param agreed all that it ever kept by {@link VoterPorts#keepAgreed}
+     * @param self this voter's Raft member; a node that has lost its disk is a new member
+     * @param state the state that the voter has applied
+     * @param agreed all agreements that it has stored with {@link VoterPorts#keepAgreed}
      */
     public Voter(
             RaftMember self,
@@ -72,218 +72,253 @@ public final class Voter {
         this.options = options;
         this.ports = ports;
         this.state = state;
-        this.keptAgreed = new TreeMap<>(agreed);
+        this.storedAgreements = new TreeMap<>(agreed);
         this.promises = new VoterPromises(options.times(), ports.nowNs(), agreed);
-        this.witness = new ElectionWitness(ports::wallMs);
-        this.voterChanges = new VoterChanges(self, options.times(), ports, state.voters());
+        this.electionObserver = new ElectionObserver(ports::wallMs);
+        this.reconfiguration =
+                new VoterReconfiguration(self, options.times(), ports, state.voters());
     }
 
-    /** A message has come from a node, perhaps from this one. */
+    /** Handles a message from any node, including this one. */
     public void receive(NodeId from, Message.ToVoter message) {
         switch (message) {
-            case Beats heard -> beats(from, heard);
-            case Request request -> request(from, request);
-            case SelfElected asked -> selfElected(from, asked);
-            case Questions asked -> questions(from, asked.questions());
-            case Opinions heard -> {
-                if (lead != null) {
-                    lead.hear(from, heard.opinions());
+            case HeartbeatRequest heartbeat -> onHeartbeat(from, heartbeat);
+            case Request request -> onCommandRequest(from, request);
+            case DesiredStateRequest desiredStateRequest ->
+                    onDesiredStateRequest(from, desiredStateRequest);
+            case VoteRequest request -> onVoteRequest(from, request.groups());
+            case VoteResponse response -> {
+                if (leaderRole != null) {
+                    leaderRole.onVotes(from, response.votes());
                 }
-                // An election is made of several questions: none waits for the next tick.
+                // An election takes several round trips, so continue without waiting for the next
+                // tick.
                 tick();
             }
-            case Unavailable unavailable -> heard.unavailable(from, unavailable.group());
-            case RollCall call -> ports.send(from, voterChanges.enrolled());
-            case Enrolled said -> voterChanges.hear(from, said);
-            case Newcomer newcomer -> {
-                // Of one that has lost its disk; the voter that leads will call it.
+            case ReplicaUnavailable unavailable ->
+                    replicaTracker.markUnavailable(from, unavailable.group());
+            case MembershipRequest membershipRequest ->
+                    ports.send(from, reconfiguration.membershipResponse());
+            case MembershipResponse membershipResponse ->
+                    reconfiguration.onMembershipResponse(from, membershipResponse);
+            case EmptyNodeNotice notice -> {
+                // The sender has lost its disk. No action is needed, because the leader will send
+                // it a membership request.
             }
-            case Inquiry inquiry ->
+            case StateRequest stateRequest ->
                     ports.send(
                             from,
-                            new Knowledge(
-                                    inquiry.number(),
+                            new StateResponse(
+                                    stateRequest.number(),
                                     ports.leader(),
                                     state,
                                     replicas(),
-                                    heard.lastWords(ports.nowNs())));
-        }
-    }
-
-    /** The connection to a node is gone: nothing there can be elected before it is heard again. */
-    public void disconnected(NodeId node) {
-        heard.disconnected(node);
-    }
-
-    /** Some time has passed, {@link VoterOptions#TICK_NS} at the most while this voter leads. */
-    public void tick() {
-        boolean leads = self.node().equals(ports.leader());
-        if (leads != (lead != null)) {
-            lead = leads ? new LeadingVoter(options, ports, heard, promises, witness, state) : null;
-            voterChanges.reset();
-        }
-        if (lead != null) {
-            voterChanges.tick(desiredVoters());
-            lead.tick();
+                                    replicaTracker.lastReports(ports.nowNs())));
         }
     }
 
     /**
-     * A voter that has lost its files is removed before it is added again. If the document names no
-     * voters, only the settings tell that it belongs to them.
+     * Handles a lost connection to a node. Its replicas cannot be elected until their next
+     * heartbeat.
+     */
+    public void disconnected(NodeId node) {
+        replicaTracker.disconnected(node);
+    }
+
+    /**
+     * Performs periodic work and detects a change of leadership. On the leader, it must be called
+     * at least every {@link VoterOptions#TICK_NS}.
+     */
+    public void tick() {
+        boolean isLeader = self.node().equals(ports.leader());
+        if (isLeader != (leaderRole != null)) {
+            leaderRole =
+                    isLeader
+                            ? new ControllerLeader(
+                                    options,
+                                    ports,
+                                    replicaTracker,
+                                    promises,
+                                    electionObserver,
+                                    state)
+                            : null;
+            reconfiguration.reset();
+        }
+        if (leaderRole != null) {
+            reconfiguration.tick(desiredVoters());
+            leaderRole.tick();
+        }
+    }
+
+    /**
+     * Returns the desired voters, or an empty list to keep the current ones. A voter that has lost
+     * its files is removed before it is added again. If the configuration document lists no voters,
+     * only the node settings show that it should return.
      */
     private List<NodeId> desiredVoters() {
-        List<NodeId> named = state.configuration().voters();
+        List<NodeId> configured = state.configuration().voters();
         VoterSet now = state.voters();
-        boolean lacksFounder =
+        boolean lacksInitialVoter =
                 now.version() > 1
                         && options.voters().size() == now.nodes().size() + 1
                         && options.voters().containsAll(now.nodes());
-        return named.isEmpty() && lacksFounder ? options.voters() : named;
+        return configured.isEmpty() && lacksInitialVoter ? options.voters() : configured;
     }
 
-    /** Commands were applied; whom their outcome concerns is told at once. */
+    /**
+     * Updates the state after commands have been applied, and immediately notifies the affected
+     * replicas.
+     */
     public void applied(ControllerState now) {
         ControllerState before = state;
         state = now;
-        voterChanges.applied(now.voters());
-        if (lead != null) {
-            lead.applied(now);
+        reconfiguration.applied(now.voters());
+        if (leaderRole != null) {
+            leaderRole.applied(now);
         }
-        Map<NodeId, List<Answer>> news = new TreeMap<>();
+        Map<NodeId, List<Answer>> notices = new TreeMap<>();
         for (GroupRecord group : now.groups().values()) {
             GroupRecord old = before.group(group.group());
             GroupRecord reported = group;
             if (old != null && !old.era().equals(group.era())) {
-                // In the new one nobody has reported yet.
+                // No replica has registered in the new strategy epoch yet, so notify those of the
+                // old one.
                 reported = old;
-                Wished wished = new Wished(group.group(), group.wish());
-                group.members().forEach(node -> ports.send(node, wished));
-                if (lead != null) {
-                    lead.members().forget(group.group());
+                DesiredStateResponse desiredState =
+                        new DesiredStateResponse(group.group(), group.desiredState());
+                group.members().forEach(node -> ports.send(node, desiredState));
+                if (leaderRole != null) {
+                    leaderRole.members().clearReports(group.group());
                 }
             }
             if (group.master() != null && (old == null || !old.term().equals(group.term()))) {
-                promises.elected(group.group(), ports.nowNs());
-                if (lead != null) {
-                    lead.elected(old, group);
+                promises.onMasterElected(group.group(), ports.nowNs());
+                if (leaderRole != null) {
+                    leaderRole.onElected(old, group);
                 }
             }
             if (!group.equals(old)) {
                 reported.registrations()
                         .forEach(
                                 (node, registration) ->
-                                        news.computeIfAbsent(node, key -> new ArrayList<>())
-                                                .add(news(group, registration)));
+                                        notices.computeIfAbsent(node, key -> new ArrayList<>())
+                                                .add(decisionNotice(group, registration)));
             }
         }
-        news.forEach((node, answers) -> ports.send(node, new Told(0, answers)));
+        notices.forEach((node, responses) -> ports.send(node, new Told(0, responses)));
     }
 
-    private static Answer news(GroupRecord group, Registration registration) {
-        return new Answer(group.group(), registration.start(), null, group.decision());
+    private static Answer decisionNotice(GroupRecord group, Registration registration) {
+        return new Answer(group.group(), registration.incarnation(), null, group.decision());
     }
 
-    // --- answering
+    // --- Request handlers
 
-    private void beats(NodeId node, Beats heard) {
-        boolean mayPromise = voterChanges.mayPromise(node, heard.voters());
-        List<Answer> answers = new ArrayList<>();
-        for (ReplicaBeat beat : heard.replicas()) {
-            GroupRecord group = state.group(beat.group());
-            Answer answer = group == null ? null : answer(node, beat, group, mayPromise);
-            if (answer != null) {
-                answers.add(answer);
+    private void onHeartbeat(NodeId node, HeartbeatRequest request) {
+        boolean mayPromise = reconfiguration.mayPromise(node, request.voterSetVersion());
+        List<Answer> responses = new ArrayList<>();
+        for (ReplicaHeartbeat heartbeat : request.replicas()) {
+            GroupRecord group = state.group(heartbeat.group());
+            Answer response =
+                    group == null ? null : respondToReplica(node, heartbeat, group, mayPromise);
+            if (response != null) {
+                responses.add(response);
             }
         }
-        if (!answers.isEmpty()) {
-            ports.send(node, new Told(heard.number(), answers));
+        if (!responses.isEmpty()) {
+            ports.send(node, new Told(request.number(), responses));
         }
     }
 
-    private @Nullable Answer answer(
-            NodeId node, ReplicaBeat beat, GroupRecord group, boolean mayPromise) {
-        heard.hear(node, beat, ports.nowNs());
-        if (beat.masterIn() != null) {
-            witness.heard(group.group());
+    private @Nullable Answer respondToReplica(
+            NodeId node, ReplicaHeartbeat heartbeat, GroupRecord group, boolean mayPromise) {
+        replicaTracker.onHeartbeat(node, heartbeat, ports.nowNs());
+        if (heartbeat.masterTerm() != null) {
+            electionObserver.onHeartbeat(group.group());
         }
-        boolean isNews = group.version() > beat.version();
+        boolean isReplicaBehind = group.version() > heartbeat.version();
         if (group.era().isSelfElected()) {
-            // The replica has not heard of that.
-            return isNews ? new Answer(group.group(), beat.start(), null, group.decision()) : null;
+            // The replica still sends heartbeats, so it has not learned that its group is now
+            // self-electing.
+            return isReplicaBehind
+                    ? new Answer(group.group(), heartbeat.incarnation(), null, group.decision())
+                    : null;
         }
-        if (!group.isRegistered(node, beat.start())) {
-            if (lead != null) {
-                lead.register(group, node, beat);
+        if (!group.isRegistered(node, heartbeat.incarnation())) {
+            if (leaderRole != null) {
+                leaderRole.register(group, node, heartbeat);
             }
             return null;
         }
         boolean isConfirmed =
                 mayPromise
-                        && beat.masterIn() != null
-                        && (lead == null || lead.mayConfirm(group.group()))
-                        && promises.beat(group, node, beat.masterIn(), ports.nowNs());
-        return isConfirmed || isNews
+                        && heartbeat.masterTerm() != null
+                        && (leaderRole == null || leaderRole.mayConfirm(group.group()))
+                        && promises.beat(group, node, heartbeat.masterTerm(), ports.nowNs());
+        return isConfirmed || isReplicaBehind
                 ? new Answer(
                         group.group(),
-                        beat.start(),
-                        isConfirmed ? beat.masterIn() : null,
-                        isNews ? group.decision() : null)
+                        heartbeat.incarnation(),
+                        isConfirmed ? heartbeat.masterTerm() : null,
+                        isReplicaBehind ? group.decision() : null)
                 : null;
     }
 
-    private void questions(NodeId leader, List<Question> questions) {
-        if (!voterChanges.votes()) {
+    private void onVoteRequest(NodeId leader, List<GroupVoteRequest> requests) {
+        if (!reconfiguration.isVoter()) {
             return;
         }
         Map<GroupName, Long> newlyAgreed = new TreeMap<>();
-        List<Opinion> opinions = new ArrayList<>();
-        for (Question question : questions) {
-            GroupRecord group = state.group(question.group());
+        List<GroupVote> votes = new ArrayList<>();
+        for (GroupVoteRequest request : requests) {
+            GroupRecord group = state.group(request.group());
             if (group != null) {
-                opinions.add(opinion(group, question.toAgree(), newlyAgreed));
+                votes.add(vote(group, request.versionToEnd(), newlyAgreed));
             }
         }
         if (!newlyAgreed.isEmpty()) {
             ports.keepAgreed(newlyAgreed);
-            keptAgreed.putAll(newlyAgreed);
+            storedAgreements.putAll(newlyAgreed);
         }
-        ports.send(leader, new Opinions(opinions));
+        ports.send(leader, new VoteResponse(votes));
     }
 
-    private Opinion opinion(GroupRecord group, long toAgree, Map<GroupName, Long> newlyAgreed) {
+    private GroupVote vote(GroupRecord group, long versionToEnd, Map<GroupName, Long> newlyAgreed) {
         long now = ports.nowNs();
-        boolean agrees = toAgree > 0 && promises.agree(group, toAgree, now);
-        if (agrees && keptAgreed.getOrDefault(group.group(), 0L) != toAgree) {
-            newlyAgreed.put(group.group(), toAgree);
+        boolean agrees = versionToEnd > 0 && promises.agree(group, versionToEnd, now);
+        if (agrees && storedAgreements.getOrDefault(group.group(), 0L) != versionToEnd) {
+            newlyAgreed.put(group.group(), versionToEnd);
         }
-        boolean hasRunOut = promises.hasRunOut(group.group(), now);
-        return new Opinion(group.group(), group.version(), hasRunOut, agrees);
+        boolean hasExpired = promises.hasRunOut(group.group(), now);
+        return new GroupVote(group.group(), group.version(), hasExpired, agrees);
     }
 
-    /** Only the voter that leads can judge: others pass it on. */
-    private void request(NodeId from, Request request) {
+    /**
+     * Passes a command to the leader role, or forwards it at most once to the leader, which alone
+     * can validate it.
+     */
+    private void onCommandRequest(NodeId from, Request request) {
         NodeId leader = ports.leader();
-        if (lead != null) {
-            lead.request(from, request.command());
-        } else if (leader != null && !leader.equals(self.node()) && !request.isPassedOn()) {
+        if (leaderRole != null) {
+            leaderRole.onCommandRequest(from, request.command());
+        } else if (leader != null && !leader.equals(self.node()) && !request.isForwarded()) {
             ports.send(leader, new Request(request.command(), true));
         }
     }
 
-    private void selfElected(NodeId from, SelfElected asked) {
-        GroupRecord group = state.group(asked.group());
-        if (lead != null && group != null) {
-            lead.members().hear(from, asked, group);
+    private void onDesiredStateRequest(NodeId from, DesiredStateRequest desiredStateRequest) {
+        GroupRecord group = state.group(desiredStateRequest.group());
+        if (leaderRole != null && group != null) {
+            leaderRole.members().onDesiredStateRequest(from, desiredStateRequest, group);
         }
     }
 
     private List<ReplicaView> replicas() {
         List<ReplicaView> replicas = new ArrayList<>();
         for (GroupRecord group : state.groups().values()) {
-            replicas.addAll(heard.views(group, ports.nowNs()));
-            if (lead != null) {
-                replicas.addAll(lead.members().selfElected(group));
+            replicas.addAll(replicaTracker.views(group, ports.nowNs()));
+            if (leaderRole != null) {
+                replicas.addAll(leaderRole.members().selfElectedReplicas(group));
             }
         }
         return replicas;

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The same for every voter of a cluster.
+ * The options of a voter, which must be the same on all voters of a cluster.
  *
- * @param voters with whom the controller begins; later its state tells
- * @param groups that are begun, with their first members, the preferred master first
+ * @param voters the initial voters; once the controller exists, its state determines the voters
+ * @param groups the groups to create, each with its initial members, preferred master first
  * @param recoveryWaitNs see {@link io.waystation.controller.RecoveryWait}
  */
 public record VoterOptions(
@@ -22,7 +22,7 @@ public record VoterOptions(
         Map<GroupName, List<NodeId>> groups,
         long recoveryWaitNs) {
 
-    /** How often the voter that leads looks for what there is to do. */
+    /** The interval of the controller leader's periodic work. */
     public static final long TICK_NS = 20_000_000;
 
     public VoterOptions {

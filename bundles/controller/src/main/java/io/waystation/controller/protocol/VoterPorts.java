@@ -9,38 +9,47 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Set;
 
-/** What a voter has around it. All is asked of it by whoever calls the voter, one at a time. */
+/**
+ * The network, Raft group, storage and clocks that a {@link Voter} uses. Its methods are called
+ * serially, on the thread that calls the voter.
+ */
 public interface VoterPorts {
 
-    /** Sends a message, perhaps to the voter's own node, if that can be done now. Never blocks. */
+    /**
+     * Sends a message to any node, including the voter's own. The message is dropped if it cannot
+     * be sent now. Never blocks.
+     */
     void send(NodeId to, Message message);
 
-    /** Asks the voters' consensus for a command; perhaps it comes to nothing. Never blocks. */
+    /**
+     * Proposes a command to the controller's Raft group; the proposal may be lost. Never blocks.
+     */
     void propose(ControllerCommand command);
 
     /**
-     * Which voter leads, as this one knows; itself only when it has applied all that others have
-     * seen before.
+     * Returns the leader as this voter knows it, or null. Returns this voter itself only after it
+     * has applied everything that earlier leaders committed.
      */
     @Nullable NodeId leader();
 
     /**
-     * Keeps that this voter has agreed to end decisions of these versions: durable on return, so it
-     * may block.
+     * Durably stores the group versions at which this voter has agreed to an election. May block on
+     * disk I/O.
      *
-     * @throws io.waystation.spi.WaystationException when that failed: nobody is told then
+     * @throws io.waystation.spi.WaystationException if the write fails, in which case the voter
+     *     sends no response
      */
     void keepAgreed(Map<GroupName, Long> agreed);
 
-    /** All nodes of the cluster that are known here, this one among them. */
+    /** Returns all cluster nodes that this node knows, including itself. */
     Set<NodeId> nodes();
 
-    /** Of the voters' consensus. */
+    /** Returns the membership of the controller's Raft group. */
     Membership membership();
 
-    /** Milliseconds since 1970, for people. */
+    /** Returns the wall-clock time in milliseconds since the epoch. Leases never depend on it. */
     long wallMs();
 
-    /** Monotonic time. */
+    /** Returns the monotonic time in nanoseconds. */
     long nowNs();
 }

@@ -13,8 +13,9 @@ public final class DatabaseDamage {
     private DatabaseDamage() {}
 
     /**
-     * Returns false for a database that is locked or of a newer release, and for errors of the file
-     * system, such as a full disk or a missing permission. A new file would not cure those.
+     * Returns whether a failure indicates a damaged file. Returns false for a database that is
+     * locked or of a newer release, and for file system errors such as a full disk or a missing
+     * permission, because a new file would not fix those.
      */
     public static boolean isCauseOf(SQLException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -15,14 +15,14 @@ import java.util.List;
  *
  * <p>The table {@code schema_version} has one row per applied migration. H2 commits each DDL
  * statement separately, so statements must be idempotent ({@code IF NOT EXISTS}): an interrupted
- * migration is repeated. That also adopts databases of the first release, which lack the table.
+ * migration is repeated. This also adopts databases of the first release, which lack the table.
  *
  * <p>Migrations run before an upgrade is finalized, so the previous release must still work on
- * their result. A release that breaks that, after finalization, records a higher {@code
- * min_reader}, and older releases then refuse the database.
+ * their result. A release that makes an incompatible change after finalization records a higher
+ * {@code min_reader}, and older releases then refuse the database.
  *
- * @param name of the database, for error messages
- * @param migrations the statements of versions 1, 2 and so on; never change a released one
+ * @param name the database name, for error messages
+ * @param migrations the statements of versions 1, 2 and so on; never change a released migration
  */
 public record Schema(String name, List<List<String>> migrations) {
 

@@ -12,12 +12,12 @@ import io.waystation.controller.Registration;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.Membership;
 import io.waystation.controller.protocol.Message;
-import io.waystation.controller.protocol.Message.Beats;
-import io.waystation.controller.protocol.Message.Opinion;
-import io.waystation.controller.protocol.Message.Opinions;
-import io.waystation.controller.protocol.Message.Question;
-import io.waystation.controller.protocol.Message.Questions;
-import io.waystation.controller.protocol.Message.ReplicaBeat;
+import io.waystation.controller.protocol.Message.GroupVote;
+import io.waystation.controller.protocol.Message.GroupVoteRequest;
+import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.VoteRequest;
+import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.controller.protocol.Voter;
 import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.controller.protocol.VoterPorts;
@@ -40,8 +40,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a voter has agreed to binds its next life, too: its master may be gone by then. */
-@SuppressWarnings("NullAway.Init") // JUnit makes the folder
+/**
+ * Tests that a voter's agreement to an election survives its restart, because the master may have
+ * been replaced by then.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit injects the directory.
 class AgreementTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId VOTER = new NodeId("v1");
@@ -76,37 +79,38 @@ class AgreementTest {
                     Configuration.EMPTY,
                     new VoterSet(1, Map.of(VOTER, 0, LEADER, 0, new NodeId("v3"), 0)));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<Message> sent = new ArrayList<>();
     private long nowNs;
 
     @Test
-    void confirmsNoBeatInItsNextLifeUnderWhatItAgreedToEnd() {
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
-            Voter voter = life(database);
-            assertEquals(1, confirmed(voter), "it is confirmed before");
+    void confirmsNoHeartbeatAfterAgreementEvenAfterRestart() {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
+            Voter voter = startVoter(database);
+            assertEquals(1, countHeartbeatResponses(voter), "confirmed before the agreement");
             nowNs += LONG_NS;
-            voter.receive(LEADER, new Questions(List.of(new Question(GROUP, VERSION))));
+            voter.receive(LEADER, new VoteRequest(List.of(new GroupVoteRequest(GROUP, VERSION))));
             assertEquals(
-                    List.of(new Opinions(List.of(new Opinion(GROUP, VERSION, true, true)))), sent);
-            assertEquals(0, confirmed(voter));
+                    List.of(new VoteResponse(List.of(new GroupVote(GROUP, VERSION, true, true)))),
+                    sent);
+            assertEquals(0, countHeartbeatResponses(voter));
         }
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
-            assertEquals(0, confirmed(life(database)), "in the next life");
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
+            assertEquals(0, countHeartbeatResponses(startVoter(database)), "after the restart");
         }
     }
 
-    private int confirmed(Voter voter) {
+    private int countHeartbeatResponses(Voter voter) {
         sent.clear();
-        ReplicaBeat beat =
-                new ReplicaBeat(GROUP, 1, REPORT, TERM, VERSION, LogEnd.EMPTY, Map.of(), 0);
-        voter.receive(MASTER, new Beats(1, 1, List.of(beat)));
-        int answers = sent.size();
+        ReplicaHeartbeat heartbeat =
+                new ReplicaHeartbeat(GROUP, 1, REPORT, TERM, VERSION, LogEnd.EMPTY, Map.of(), 0);
+        voter.receive(MASTER, new HeartbeatRequest(1, 1, List.of(heartbeat)));
+        int responses = sent.size();
         sent.clear();
-        return answers;
+        return responses;
     }
 
-    private Voter life(ControllerDatabase database) {
+    private Voter startVoter(ControllerDatabase database) {
         VoterOptions options =
                 new VoterOptions(
                         List.of(VOTER, LEADER, new NodeId("v3")), LeaseTimes.DEFAULT, Map.of());
@@ -129,7 +133,7 @@ class AgreementTest {
 
                     @Override
                     public void keepAgreed(Map<GroupName, Long> agreed) {
-                        database.agree(agreed);
+                        database.storeAgreements(agreed);
                     }
 
                     @Override
@@ -139,7 +143,7 @@ class AgreementTest {
 
                     @Override
                     public Membership membership() {
-                        throw new AssertionError("only the leader asks");
+                        throw new AssertionError("only the leader uses the membership");
                     }
 
                     @Override

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** The clock that goes on while the machine is suspended. */
+/** Tests the clock that keeps running while the machine is suspended. */
 class BootClockTest {
-    private static final long APART_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long DRIFT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     @Test
-    void goesWithTheMonotonicClockWhileTheMachineRuns() {
+    void tracksMonotonicClockWhileMachineRuns() {
         NodeClock clock = new ThreadEnvironment((name, failure) -> {}).clock();
         LongSupplier bootNs = BootClock.of(clock);
         long beforeStartNs = clock.monotonicNs();
@@ -28,11 +28,11 @@ class BootClockTest {
             lastNs = nowNs;
         }
         long endNs = clock.monotonicNs();
-        long wentNs = bootNs.getAsLong() - startBootNs;
-        long leastNs = endNs - startNs - APART_NS_MAX;
-        long mostNs = clock.monotonicNs() - beforeStartNs + APART_NS_MAX;
+        long elapsedNs = bootNs.getAsLong() - startBootNs;
+        long minNs = endNs - startNs - DRIFT_NS_MAX;
+        long maxNs = clock.monotonicNs() - beforeStartNs + DRIFT_NS_MAX;
         assertTrue(
-                wentNs > leastNs && wentNs < mostNs,
-                wentNs + " ns, not " + leastNs + " to " + mostNs);
+                elapsedNs > minNs && elapsedNs < maxNs,
+                elapsedNs + " ns, not " + minNs + " to " + maxNs);
     }
 }

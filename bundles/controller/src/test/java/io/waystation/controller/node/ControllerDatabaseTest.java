@@ -42,15 +42,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What a voter finds on its disk. */
-@SuppressWarnings("NullAway.Init") // JUnit makes the folder.
+/** Tests the durability, atomicity and checksums of a voter's database. */
+@SuppressWarnings("NullAway.Init") // JUnit injects the directory.
 class ControllerDatabaseTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final int COMMANDS = 400;
 
-    /** Of H2: each statement of a transaction sees what was committed when it began. */
+    /**
+     * H2's snapshot isolation level: every statement sees the data that was committed when the
+     * transaction began.
+     */
     private static final int TRANSACTION_SNAPSHOT = 6;
 
     private static final Configuration CONFIGURATION =
@@ -69,20 +72,20 @@ class ControllerDatabaseTest {
             new KeyValues(3, Map.of("account.né", "x"), List.of(1L, 2L));
 
     private static final Election ELECTION =
-            Election.because(Term.of(0, 0, 2), Election.Cause.LOST);
+            Election.causedBy(Term.of(0, 0, 2), Election.Cause.LOST);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void findsAfterAKillWhatItHadWritten() throws IOException {
+    void writesSurviveProcessKill() throws IOException {
         GroupRecord group = group(3);
-        Path copy = folder.resolve("copy");
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+        Path copy = directory.resolve("copy");
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             database.apply(5, ControllerState.EMPTY, stateOf(group));
             database.apply(7, stateOf(group), stateOf(group));
-            database.agree(Map.of(GROUP, 3L));
+            database.storeAgreements(Map.of(GROUP, 3L));
             Files.createDirectories(copy);
-            Files.copy(folder.resolve("controller.mv.db"), copy.resolve("controller.mv.db"));
+            Files.copy(directory.resolve("controller.mv.db"), copy.resolve("controller.mv.db"));
         }
         try (ControllerDatabase database = ControllerDatabase.open(copy)) {
             assertEquals(new Snapshot(7, stateOf(group)), database.applied());
@@ -91,11 +94,11 @@ class ControllerDatabaseTest {
     }
 
     @Test
-    void aSnapshotTakesThePlaceOfTheStateAndLeavesAgreements() {
+    void snapshotReplacesStateAndKeepsAgreements() {
         GroupRecord other = group(new GroupName("other"), 9);
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             database.apply(5, ControllerState.EMPTY, stateOf(group(3)));
-            database.agree(Map.of(GROUP, 3L));
+            database.storeAgreements(Map.of(GROUP, 3L));
             database.replace(new Snapshot(40, stateOf(other)));
             assertEquals(new Snapshot(40, stateOf(other)), database.applied());
             assertEquals(Map.of(GROUP, 3L), database.agreed());
@@ -115,23 +118,23 @@ class ControllerDatabaseTest {
                 "DELETE FROM agreement"
             })
     void detectsAChangedRow(String damage) throws SQLException {
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             database.apply(5, ControllerState.EMPTY, stateOf(group(3)));
-            database.agree(Map.of(GROUP, 3L));
+            database.storeAgreements(Map.of(GROUP, 3L));
         }
 
-        execute(folder, damage);
+        execute(directory, damage);
 
-        assertThrows(VoterDamagedException.class, () -> ControllerDatabase.open(folder));
+        assertThrows(VoterDamagedException.class, () -> ControllerDatabase.open(directory));
     }
 
     @Test
-    void acceptsWhatThePreviousReleaseWroteAfterADowngrade() throws SQLException {
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+    void acceptsRowsWrittenByPreviousReleaseAfterDowngrade() throws SQLException {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             database.apply(5, ControllerState.EMPTY, stateOf(group(3)));
-            database.agree(Map.of(GROUP, 3L));
+            database.storeAgreements(Map.of(GROUP, 3L));
         }
-        try (Connection connection = connect(folder);
+        try (Connection connection = connect(directory);
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT log_index FROM applied")) {
             long lastRow = 0;
@@ -142,68 +145,68 @@ class ControllerDatabaseTest {
         }
 
         execute(
-                folder,
+                directory,
                 "DELETE FROM key_values; UPDATE agreement SET version = 4; DELETE FROM applied;"
                         + " INSERT INTO applied VALUES (6)");
 
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             assertEquals(
                     new Snapshot(6, stateOf(group(3)).with(KeyValues.EMPTY)), database.applied());
             assertEquals(Map.of(GROUP, 4L), database.agreed());
         }
-        execute(folder, "DELETE FROM election");
-        assertThrows(VoterDamagedException.class, () -> ControllerDatabase.open(folder));
+        execute(directory, "DELETE FROM election");
+        assertThrows(VoterDamagedException.class, () -> ControllerDatabase.open(directory));
     }
 
-    static void execute(Path folder, String sql) throws SQLException {
-        try (Connection connection = connect(folder);
+    static void execute(Path directory, String sql) throws SQLException {
+        try (Connection connection = connect(directory);
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
-    private static Connection connect(Path folder) throws SQLException {
-        return DriverManager.getConnection("jdbc:h2:file:" + folder.resolve("controller"));
+    private static Connection connect(Path directory) throws SQLException {
+        return DriverManager.getConnection("jdbc:h2:file:" + directory.resolve("controller"));
     }
 
     @Test
-    void nobodyEverSeesAnIndexWithoutItsCommand() throws Exception {
-        AtomicBoolean isOver = new AtomicBoolean();
-        try (ControllerDatabase database = ControllerDatabase.open(folder)) {
+    void writesIndexAndStateAtomically() throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        try (ControllerDatabase database = ControllerDatabase.open(directory)) {
             database.apply(1, ControllerState.EMPTY, stateOf(group(1)));
             CompletableFuture<Integer> reader =
-                    CompletableFuture.supplyAsync(() -> readUntil(isOver));
+                    CompletableFuture.supplyAsync(() -> readUntil(isDone));
             try {
                 for (int index = 2; index <= COMMANDS; index++) {
                     database.apply(index, ControllerState.EMPTY, stateOf(group(index)));
                 }
             } finally {
-                isOver.set(true);
+                isDone.set(true);
             }
-            assertEquals(0, reader.get(), "looks at which index and command did not fit");
+            assertEquals(0, reader.get(), "reads in which index and state did not match");
         }
     }
 
-    private int readUntil(AtomicBoolean isOver) {
+    private int readUntil(AtomicBoolean isDone) {
         JdbcDataSource source = new JdbcDataSource();
-        source.setURL("jdbc:h2:file:" + folder.resolve("controller").toAbsolutePath());
-        int misfits = 0;
+        source.setURL("jdbc:h2:file:" + directory.resolve("controller").toAbsolutePath());
+        int mismatches = 0;
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             connection.setTransactionIsolation(TRANSACTION_SNAPSHOT);
-            while (!isOver.get()) {
+            while (!isDone.get()) {
                 try (ResultSet row =
                         statement.executeQuery(
                                 "SELECT log_index, record FROM applied, broker_group WHERE"
                                         + " log_index >= 0")) {
                     row.next();
                     ByteBuffer record = ByteBuffer.wrap(row.getBytes(2));
-                    misfits += RecordCodec.decode(record).version() == row.getLong(1) ? 0 : 1;
+                    mismatches += RecordCodec.decode(record).version() == row.getLong(1) ? 0 : 1;
                 }
                 connection.commit();
             }
-            return misfits;
+            return mismatches;
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

@@ -1,6 +1,6 @@
 package io.waystation.controller.node;
 
-import static io.waystation.controller.node.NodesOfCluster.GROUP;
+import static io.waystation.controller.node.TestCluster.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -43,8 +43,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Three nodes that are voters and hold a replica each, with real Raft, databases and network. */
-@SuppressWarnings("NullAway.Init") // JUnit makes folder and cluster
+/**
+ * Tests three nodes, each with a voter and a replica, using real Raft, databases and network
+ * connections.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit injects the directory, and each test starts the cluster.
 class ControllerNodeTest {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNodeTest.class);
 
@@ -56,17 +59,17 @@ class ControllerNodeTest {
     private final List<NodeId> ids =
             Stream.of("n1", "n2", "n3").map(name -> new NodeId(name + "-" + cluster)).toList();
 
-    @TempDir Path folder;
-    private NodesOfCluster nodes;
+    @TempDir Path directory;
+    private TestCluster nodes;
 
     private void start(LeaseTimes leases) {
         start(leases, ids);
     }
 
-    private void start(LeaseTimes leases, List<NodeId> founders) {
-        nodes = new NodesOfCluster(folder, leases, ids, founders);
+    private void start(LeaseTimes leases, List<NodeId> initialVoters) {
+        nodes = new TestCluster(directory, leases, ids, initialVoters);
         ids.forEach(nodes::join);
-        nodes.masterOf(3);
+        nodes.awaitMaster(3);
     }
 
     @AfterEach
@@ -76,32 +79,32 @@ class ControllerNodeTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void anotherReplicaTakesOverWhenTheMastersNodeIsGone() {
-        start(NodesOfCluster.SHORT);
+    void failsOverWhenMasterNodeDies() {
+        start(TestCluster.SHORT);
         NodeId leader = nodes.view().leader();
-        takesOver(other(leader));
+        assertFailoverFrom(other(leader));
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void anotherReplicaTakesOverWhenTheVoterThatLeadsDiesWithTheMaster() {
-        start(NodesOfCluster.SHORT);
+    void failsOverWhenControllerLeaderDiesWithMaster() {
+        start(TestCluster.SHORT);
         NodeId leader = nodes.view().leader();
-        takesOver(leader);
+        assertFailoverFrom(leader);
     }
 
-    private void takesOver(NodeId master) {
-        nodes.lead(master);
+    private void assertFailoverFrom(NodeId master) {
+        nodes.makeMaster(master);
         Term before = nodes.group().term();
         long startNs = System.nanoTime();
         nodes.kill(master);
-        NodeId next = nodes.masterOf(2);
-        // How long it takes is in the log: this machine may be anything but quiet.
+        NodeId next = nodes.awaitMaster(2);
+        // The duration is logged but not asserted, because the machine may be under load.
         long tookMs = (System.nanoTime() - startNs) / 1_000_000;
         LOG.info("{} is master {} ms after {} died", next, tookMs, master);
         assertNotEquals(master, next);
         awaitTermAfter(before);
-        NodesOfCluster.await(
+        TestCluster.await(
                 () -> {
                     Election last = lastElection();
                     return next.equals(last.master())
@@ -110,23 +113,23 @@ class ControllerNodeTest {
                             && last.times().lost() <= last.times().noticed()
                             && last.times().noticed() <= last.times().elected();
                 },
-                () -> "the story of it in " + lastElection());
+                () -> "a complete history entry in " + lastElection());
     }
 
     private void awaitCause(Cause cause) {
-        NodesOfCluster.await(
+        TestCluster.await(
                 () -> lastElection().cause() == cause, () -> cause + " in " + lastElection());
     }
 
     private Election lastElection() {
-        return nodes.view().state().elections().of(NodesOfCluster.GROUP).getFirst();
+        return nodes.view().state().elections().of(TestCluster.GROUP).getFirst();
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     void aMasterHandsOverInOneStepAndKeepsNoLease() {
-        start(NodesOfCluster.LONG);
-        NodeId master = nodes.masterOf(3);
+        start(TestCluster.LONG);
+        NodeId master = nodes.awaitMaster(3);
         Term before = nodes.group().term();
         NodeId next = other(master);
         GroupRecord group = nodes.handOver(next);
@@ -134,30 +137,33 @@ class ControllerNodeTest {
         assertEquals(before.next(), group.term());
         assertEquals(3, group.inSync().size());
         assertEquals(Long.MIN_VALUE, nodes.replica(master).mastership().leaseUntilNs(before));
-        assertEquals(next, nodes.masterOf(3));
+        assertEquals(next, nodes.awaitMaster(3));
         awaitCause(Cause.HANDED_OVER);
-        nodes.admin().explain(NodesOfCluster.GROUP, group.term(), Cause.BALANCED);
+        nodes.admin().explain(TestCluster.GROUP, group.term(), Cause.BALANCED);
         awaitCause(Cause.BALANCED);
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aMasterThatWantsToStopHasAnotherTakeOverInOneStep() {
-        start(NodesOfCluster.LONG);
-        NodeId master = nodes.masterOf(3);
+    void stoppingMasterHandsOverInOneStep() {
+        start(TestCluster.LONG);
+        NodeId master = nodes.awaitMaster(3);
         Term before = nodes.group().term();
         assertTrue(nodes.replica(master).mastership().handOver());
-        handsOver(master);
-        assertNotEquals(master, nodes.masterOf(3));
+        awaitHandOver(master);
+        assertNotEquals(master, nodes.awaitMaster(3));
         awaitTermAfter(before);
         assertEquals(before.next(), nodes.group().term());
         awaitCause(Cause.STOPPED);
     }
 
-    /** It goes on when nobody takes over within two seconds, and has to be asked again then. */
-    private void handsOver(NodeId master) {
+    /**
+     * Requests a hand-over until it succeeds, because the master resumes if no replica takes over
+     * within two seconds.
+     */
+    private void awaitHandOver(NodeId master) {
         TestReplica replica = nodes.replica(master);
-        NodesOfCluster.await(
+        TestCluster.await(
                 () -> {
                     boolean unused = replica.mastership().handOver();
                     return !replica.isMaster();
@@ -167,21 +173,21 @@ class ControllerNodeTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aNodeThatIsDrainedIsNoMasterUntilThatIsTakenBack() {
-        start(NodesOfCluster.SHORT);
-        NodeId drained = nodes.masterOf(3);
+    void drainedNodeIsNotMasterUntilUndrained() {
+        start(TestCluster.SHORT);
+        NodeId drained = nodes.awaitMaster(3);
         String key = Configuration.drainedKey(drained.value());
         Outcome unused = nodes.change(0, "a", Map.of(key, Optional.of("true")));
-        NodesOfCluster.await(
-                () -> !nodes.masterOf(3).equals(drained), () -> drained + " hands over");
+        TestCluster.await(
+                () -> !nodes.awaitMaster(3).equals(drained), () -> drained + " hands over");
         awaitCause(Cause.DRAINED);
-        ControllerState after = afterARestart();
+        ControllerState after = restartAll();
         assertTrue(group(after).isDrained(drained));
         ids.forEach(nodes::join);
-        NodeId next = nodes.masterOf(3);
+        NodeId next = nodes.awaitMaster(3);
         assertNotEquals(drained, next);
-        handsOver(next);
-        assertNotEquals(drained, nodes.masterOf(3));
+        awaitHandOver(next);
+        assertNotEquals(drained, nodes.awaitMaster(3));
         WaystationException refused =
                 assertThrows(WaystationException.class, () -> nodes.handOver(drained));
         assertEquals(Category.ERROR, refused.category());
@@ -192,90 +198,90 @@ class ControllerNodeTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aDrainedNodeStandsInForOneThatIsGone() {
-        start(NodesOfCluster.SHORT);
-        NodeId wanted = nodes.masterOf(3);
+    void drainedNodeIsMasterWhilePreferredNodeIsDown() {
+        start(TestCluster.SHORT);
+        NodeId preferred = nodes.awaitMaster(3);
         Map<String, Optional<String>> others = new TreeMap<>();
         ids.stream()
-                .filter(id -> !id.equals(wanted))
+                .filter(id -> !id.equals(preferred))
                 .forEach(
                         id ->
                                 others.put(
                                         Configuration.drainedKey(id.value()), Optional.of("true")));
         Outcome unused = nodes.change(0, "a", others);
-        nodes.kill(wanted);
-        assertNotEquals(wanted, nodes.masterOf(2));
-        nodes.start(wanted);
-        nodes.join(wanted);
-        NodesOfCluster.await(
-                () -> nodes.masterOf(3).equals(wanted), () -> wanted + " is master again");
+        nodes.kill(preferred);
+        assertNotEquals(preferred, nodes.awaitMaster(2));
+        nodes.start(preferred);
+        nodes.join(preferred);
+        TestCluster.await(
+                () -> nodes.awaitMaster(3).equals(preferred), () -> preferred + " is master again");
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aMasterGoesOnWhenTheOtherDoesNotGetAllOfItsLog() {
-        start(NodesOfCluster.LONG);
-        NodeId master = nodes.masterOf(3);
+    void masterResumesIfCandidateDoesNotCatchUp() {
+        start(TestCluster.LONG);
+        NodeId master = nodes.awaitMaster(3);
         Term before = nodes.group().term();
         NodeId next = other(master);
-        nodes.replica(master).goAhead();
+        nodes.replica(master).advanceLogEnd();
         WaystationException failure =
                 assertThrows(WaystationException.class, () -> nodes.tryToHandOver(next));
         assertEquals(Category.RETRY, failure.category());
-        assertEquals(master, nodes.masterOf(3));
+        assertEquals(master, nodes.awaitMaster(3));
         assertEquals(before, nodes.group().term());
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void replicasObeyTheDocumentAndTheSecondOfTwoOperatorsIsTold() {
-        start(NodesOfCluster.LONG);
+    void replicasApplyConfigurationAndConcurrentChangeConflicts() {
+        start(TestCluster.LONG);
         Configuration first = nodes.change(0, "anna", Map.of(MIN_IN_SYNC, Optional.of("3"))).now();
         assertEquals(1, first.revision());
         assertEquals(new Revision.Change(null, "3"), changeOf(first.history().getFirst()));
-        obey("3");
+        awaitMinInSync("3");
         Outcome second = nodes.change(0, "bert", Map.of(MIN_IN_SYNC, Optional.empty()));
         assertEquals(new Outcome.Overtaken(first), second);
         assertEquals(first.history(), second.now().since(0));
         Outcome third = nodes.change(1, "bert", Map.of(MIN_IN_SYNC, Optional.of("2")));
         assertEquals(2, third.now().revision());
-        obey("2");
+        awaitMinInSync("2");
         Configuration back = nodes.rollBack(2, "anna", 0).now();
         assertEquals(Map.of(), back.values());
         assertEquals(0, back.history().getLast().rolledBackTo());
         assertEquals(List.of("anna", "bert", "anna"), authors(back));
-        obey("1");
+        awaitMinInSync("1");
         assertEquals(3, nodes.view().state().configuration().revision());
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void aChangeIsCarriedOutOnceThoughTheVoterThatLeadsDies() {
-        start(NodesOfCluster.SHORT);
+    void appliesChangeOnceDespiteControllerLeaderFailure() {
+        start(TestCluster.SHORT);
         Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("3")));
         nodes.kill(nodes.view().leader());
         Configuration now = nodes.change(1, "b", Map.of(MIN_IN_SYNC, Optional.of("2"))).now();
         assertEquals(Map.of(MIN_IN_SYNC, "2"), now.values());
         assertEquals(2, now.revision(), () -> now.history().toString());
-        obey("2");
+        awaitMinInSync("2");
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void refusesWhatTheDocumentCannotHold() {
-        start(NodesOfCluster.LONG);
-        for (Map<String, Optional<String>> wrong :
+    void refusesInvalidConfigurationChanges() {
+        start(TestCluster.LONG);
+        for (Map<String, Optional<String>> invalid :
                 List.of(
                         Map.of("group.g1.minInSync", Optional.of("0")),
                         Map.of("group.g1.colour", Optional.of("red")),
                         Map.of("group.g9.minInSync", Optional.of("2")))) {
-            refused(() -> nodes.change(0, "a", wrong));
+            assertRefused(() -> nodes.change(0, "a", invalid));
         }
-        refused(() -> nodes.rollBack(0, "a", 7));
+        assertRefused(() -> nodes.rollBack(0, "a", 7));
         assertEquals(Configuration.EMPTY, nodes.view().state().configuration());
     }
 
-    private static void refused(Supplier<Outcome> change) {
+    private static void assertRefused(Supplier<Outcome> change) {
         WaystationException refused = assertThrows(WaystationException.class, change::get);
         assertEquals(Category.ERROR, refused.category());
     }
@@ -288,9 +294,11 @@ class ControllerNodeTest {
         return configuration.history().stream().map(Revision::author).toList();
     }
 
-    /** All that run say so, and have been told so. */
-    private void obey(String minInSync) {
-        NodesOfCluster.await(
+    /**
+     * Waits until every running replica reports that it has applied the given {@code minInSync}.
+     */
+    private void awaitMinInSync(String minInSync) {
+        TestCluster.await(
                 () -> {
                     List<ReplicaView> replicas = nodes.view().replicas();
                     return replicas.size() == nodes.size()
@@ -300,34 +308,35 @@ class ControllerNodeTest {
                                                     minInSync.equals(
                                                             replica.options().get("minInSync")));
                 },
-                () -> "all obey " + minInSync + ": " + nodes.view());
+                () -> "all replicas apply minInSync " + minInSync + ": " + nodes.view());
     }
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void votersAreAddedAndRemovedAndOneThatLostItsDiskIsAnother() throws IOException {
+    void addsAndRemovesVotersAndReplacesWipedVoter() throws IOException {
         NodeId n1 = ids.get(0);
         NodeId n2 = ids.get(1);
         NodeId n3 = ids.get(2);
-        // The next step comes when no promise by the set before can last.
+        // The lease is short because each voter change waits until the previous set's promises have
+        // expired.
         start(LeaseTimes.ofMs(1_000, 100, 100), List.of(n1));
         assertEquals(Set.of(n1), nodes.view().state().voters().nodes());
-        int oldNumber = memberOf(n3, nodes.vote(n1, n2, n3));
-        assertEquals(Set.of(n2, n3), nodes.vote(n2, n3).nodes());
-        nodes.masterOf(3);
+        int oldNumber = memberOf(n3, nodes.setVoters(n1, n2, n3));
+        assertEquals(Set.of(n2, n3), nodes.setVoters(n2, n3).nodes());
+        nodes.awaitMaster(3);
 
-        nodes.vote(n1, n2, n3);
+        nodes.setVoters(n1, n2, n3);
         nodes.kill(n3);
         nodes.wipe(n3);
         nodes.start(n3);
-        NodesOfCluster.await(
+        TestCluster.await(
                 () -> {
                     VoterSet now = nodes.view().state().voters();
                     return now.nodes().contains(n3) && memberOf(n3, now) != oldNumber;
                 },
                 () -> "n3 votes as another member: " + nodes.view().state().voters());
-        assertEquals(Set.of(n3), nodes.vote(n3).nodes());
-        nodes.masterOf(3);
+        assertEquals(Set.of(n3), nodes.setVoters(n3).nodes());
+        nodes.awaitMaster(3);
     }
 
     private static int memberOf(NodeId node, VoterSet voters) {
@@ -336,34 +345,38 @@ class ControllerNodeTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
-    void knowsAfterARestartOfAllWhatItKnewBefore() {
-        start(NodesOfCluster.SHORT);
+    void stateSurvivesRestartOfAllNodes() {
+        start(TestCluster.SHORT);
         Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("2")));
-        nodes.share("account.a", "x");
-        NodesOfCluster.await(
-                () -> nodes.group().inSync().size() == 3, () -> "the voter that leads knows it");
+        nodes.putKeyValue("account.a", "x");
+        TestCluster.await(
+                () -> nodes.group().inSync().size() == 3,
+                () -> "the leader has three replicas in sync");
         ControllerState before = nodes.view().state();
-        ControllerState after = afterARestart();
-        // On a slow machine there may have been an election between the first kill and the last.
+        ControllerState after = restartAll();
+        // On a slow machine, an election may have taken place between the first kill and the last.
         assertTrue(group(after).version() >= group(before).version(), () -> before + " " + after);
         assertEquals(group(before).inSync(), group(after).inSync());
         assertEquals(Map.of("account.a", "x"), after.keyValues().values());
-        // Now nobody reports, so nothing changes.
-        assertEquals(after, afterARestart());
+        // No replica has registered since the restart, so the state does not change.
+        assertEquals(after, restartAll());
         ids.forEach(nodes::join);
-        nodes.masterOf(3);
+        nodes.awaitMaster(3);
         awaitTermAfter(group(after).term());
     }
 
-    private ControllerState afterARestart() {
+    private ControllerState restartAll() {
         ids.forEach(nodes::kill);
         ids.reversed().forEach(nodes::start);
         return nodes.view().state();
     }
 
-    /** Replicas can know of an election before the voter that leads has it in what it shows. */
+    /**
+     * Waits for a later term, because replicas can learn of an election before the leader's view
+     * shows it.
+     */
     private void awaitTermAfter(Term before) {
-        NodesOfCluster.await(
+        TestCluster.await(
                 () -> nodes.group().term().compareTo(before) > 0, () -> "a term after " + before);
     }
 

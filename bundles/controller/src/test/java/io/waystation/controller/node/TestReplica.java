@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** A replica without a log: as master it takes everybody into the set who has reported. */
+/** A replica without a log. As master, it adds every registered member to the in-sync set. */
 final class TestReplica {
     private static final LogEnd END = new LogEnd(10, Term.of(0, 0, 1), 1000);
 
@@ -27,17 +27,17 @@ final class TestReplica {
         this.node = node;
         this.mastership =
                 provider.open(
-                        NodesOfCluster.GROUP,
+                        TestCluster.GROUP,
                         new ReplicaIdentity(node + "-data", "disk", "boot", true, true),
                         () -> end,
                         Map.of("minInSync", "1"));
     }
 
     void join() {
-        mastership.join(END, this::decided);
+        mastership.join(END, this::onDecision);
     }
 
-    private void decided(GroupDecision decision) {
+    private void onDecision(GroupDecision decision) {
         latest = decision;
         Set<NodeId> reported = new HashSet<>(decision.members().keySet());
         reported.removeIf(member -> decision.registration(member) == 0);
@@ -46,8 +46,8 @@ final class TestReplica {
         }
     }
 
-    /** From now on it has something that the others lack. */
-    void goAhead() {
+    /** Advances this replica's log end beyond that of the other replicas. */
+    void advanceLogEnd() {
         end = new LogEnd(END.index() + 1, END.term(), END.position() + 1);
     }
 
@@ -64,18 +64,18 @@ final class TestReplica {
     }
 
     boolean isMaster() {
-        GroupDecision now = latest;
-        return now != null && now.isMaster(node);
+        GroupDecision decision = latest;
+        return decision != null && decision.isMaster(node);
     }
 
     int inSync() {
-        GroupDecision now = latest;
-        return now == null ? 0 : now.inSync().size();
+        GroupDecision decision = latest;
+        return decision == null ? 0 : decision.inSync().size();
     }
 
     boolean holdsLease() {
-        GroupDecision now = latest;
-        return now != null && mastership.leaseUntilNs(now.term()) != Long.MIN_VALUE;
+        GroupDecision decision = latest;
+        return decision != null && mastership.leaseUntilNs(decision.term()) != Long.MIN_VALUE;
     }
 
     @Override

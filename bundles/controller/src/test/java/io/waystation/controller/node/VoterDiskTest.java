@@ -44,8 +44,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A single voter with real Raft, store and database, on a node with {@code store.flush=async}. */
-@SuppressWarnings("NullAway.Init") // JUnit calls the set-up first
+/**
+ * Tests a single voter with real Raft, store and database, on a node with {@code
+ * store.flush=async}.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit calls the set-up method first.
 final class VoterDiskTest {
     private static final NodeId SELF = new NodeId("n1");
     private static final Map<String, Object> STORE =
@@ -84,7 +87,7 @@ final class VoterDiskTest {
                 new ControllerNode(
                         new ControllerOptions(
                                 SELF,
-                                new VoterOptions(List.of(SELF), NodesOfCluster.LONG, Map.of()),
+                                new VoterOptions(List.of(SELF), TestCluster.LONG, Map.of()),
                                 directory),
                         transport,
                         faulty(RaftGroups.class, new SofaRaftGroups(transport, stores)),
@@ -110,10 +113,10 @@ final class VoterDiskTest {
     void recoversFromAFailedWrite(String method) {
         failingMethod.set(method);
         var unused = tryPut("during");
-        NodesOfCluster.await(() -> !method.equals(failingMethod.get()), () -> method + " fails");
+        TestCluster.await(() -> !method.equals(failingMethod.get()), () -> method + " fails");
         put("after");
         put("later");
-        NodesOfCluster.await(
+        TestCluster.await(
                 () -> keys().containsAll(Set.of("before", "after", "later")),
                 () -> "all keys in " + keys());
     }
@@ -130,7 +133,7 @@ final class VoterDiskTest {
             statement.execute("SHUTDOWN IMMEDIATELY");
         }
         put("after");
-        NodesOfCluster.await(() -> keys().contains("before"), () -> "the old key in " + keys());
+        TestCluster.await(() -> keys().contains("before"), () -> "the old key in " + keys());
     }
 
     @Test
@@ -169,7 +172,7 @@ final class VoterDiskTest {
     }
 
     private void put(String key) {
-        NodesOfCluster.await(() -> tryPut(key).join(), () -> key + " is committed");
+        TestCluster.await(() -> tryPut(key).join(), () -> key + " is committed");
     }
 
     private CompletableFuture<Boolean> tryPut(String key) {
@@ -180,7 +183,10 @@ final class VoterDiskTest {
                 .exceptionally(noLeader -> false);
     }
 
-    /** Wraps a real part, and the parts that it passes on, so that one call can fail once. */
+    /**
+     * Wraps an object in a proxy that makes the selected method fail once. Stores, logs and state
+     * machines that pass through the proxy are wrapped too.
+     */
     private <T> T faulty(Class<T> type, T real) {
         InvocationHandler handler =
                 (proxy, method, arguments) -> {

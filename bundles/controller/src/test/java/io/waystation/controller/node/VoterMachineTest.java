@@ -23,14 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What a voter makes of the common log, over restarts and snapshots. */
-@SuppressWarnings("NullAway.Init") // JUnit makes the folder
+/** Tests how a voter applies the controller's log across restarts and snapshots. */
+@SuppressWarnings("NullAway.Init") // JUnit injects the directory.
 class VoterMachineTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
 
-    /** Carried out twice they would count twice. */
+    /** Commands that would produce a different state if they were applied twice. */
     private static final List<ControllerCommand> COMMANDS =
             List.of(
                     new Configure(GROUP, List.of(A, B)),
@@ -40,10 +40,10 @@ class VoterMachineTest {
                     new ReplaceConfiguration(2, "b", 20, 1, 0, Map.of("group.g.minInSync", "3")),
                     new ReplaceConfiguration(3, "c", 30, 1, 0, Map.of()));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void skipsAfterARestartWhatItHasApplied() {
+    void skipsAppliedCommandsAfterRestart() {
         ControllerState before = applyAll("a");
         assertEquals(2, before.configuration().revision());
         assertEquals(
@@ -53,8 +53,8 @@ class VoterMachineTest {
     }
 
     @Test
-    void takesAnothersSnapshotIntoAnEmptyDatabaseAndGoesOnFromThere() throws IOException {
-        Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
+    void loadsSnapshotIntoEmptyDatabaseAndResumes() throws IOException {
+        Path snapshot = Files.createDirectories(directory.resolve("snapshot"));
         ControllerState before;
         try (ControllerDatabase database = database("a")) {
             VoterMachine machine = new VoterMachine(database, () -> {});
@@ -73,8 +73,8 @@ class VoterMachineTest {
     }
 
     @Test
-    void aSnapshotThatIsOlderChangesNothing() throws IOException {
-        Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
+    void ignoresOlderSnapshot() throws IOException {
+        Path snapshot = Files.createDirectories(directory.resolve("snapshot"));
         try (ControllerDatabase database = database("a")) {
             VoterMachine machine = new VoterMachine(database, () -> {});
             machine.saveSnapshot(snapshot);
@@ -87,7 +87,7 @@ class VoterMachineTest {
 
     @Test
     void refusesADamagedSnapshotUntilItIsRewritten() throws IOException {
-        Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
+        Path snapshot = Files.createDirectories(directory.resolve("snapshot"));
         try (ControllerDatabase first = database("a");
                 ControllerDatabase second = database("b")) {
             VoterMachine source = new VoterMachine(first, () -> {});
@@ -128,6 +128,6 @@ class VoterMachineTest {
     }
 
     private ControllerDatabase database(String voter) {
-        return ControllerDatabase.open(folder.resolve(voter));
+        return ControllerDatabase.open(directory.resolve(voter));
     }
 }

@@ -1,7 +1,7 @@
 package io.waystation.controller.node;
 
-import static io.waystation.controller.node.NodesOfCluster.IDS;
-import static io.waystation.controller.node.NodesOfCluster.await;
+import static io.waystation.controller.node.TestCluster.IDS;
+import static io.waystation.controller.node.TestCluster.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,8 +36,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Three real voters whose files are damaged or lost. */
-@SuppressWarnings("NullAway.Init") // JUnit calls the set-up first
+/** Tests the repair and recovery of three real voters whose files are damaged or lost. */
+@SuppressWarnings("NullAway.Init") // JUnit calls the set-up method first.
 @Tag("full")
 @Tag("recovery")
 final class VoterRepairTest {
@@ -47,15 +47,15 @@ final class VoterRepairTest {
     private static final String RETENTION = "group.g1.retentionHours";
 
     @TempDir Path directory;
-    private NodesOfCluster nodes;
-    private VoterSet founders;
+    private TestCluster nodes;
+    private VoterSet initialVoters;
 
     @BeforeEach
     void start() {
-        nodes = new NodesOfCluster(directory, NodesOfCluster.SHORT, IDS, IDS);
+        nodes = new TestCluster(directory, TestCluster.SHORT, IDS, IDS);
         await(() -> state().voters().nodes().size() == IDS.size(), () -> "three voters");
-        await(() -> state().group(NodesOfCluster.GROUP) != null, () -> "the group");
-        founders = state().voters();
+        await(() -> state().group(TestCluster.GROUP) != null, () -> "the group");
+        initialVoters = state().voters();
         var unused = nodes.change(0, "test", Map.of(RETENTION, Optional.of("720")));
     }
 
@@ -92,7 +92,8 @@ final class VoterRepairTest {
                 }
             }
             default -> {
-                // As the previous release leaves it. Only the digests reveal this damage.
+                // Remove the checksum, as the previous release does, so that only the digests
+                // reveal the damage.
                 ControllerDatabaseTest.execute(
                         files(N1).path(), "DELETE FROM applied WHERE log_index < 0");
                 replace(database, "\3" + "720", "\3" + "320");
@@ -111,8 +112,8 @@ final class VoterRepairTest {
             Snapshot applied = database.applied();
             database.replace(new Snapshot(applied.index() + 1_000, applied.state()));
         }
-        // With a longer log, the others keep the leadership.
-        nodes.share("account.ada", "hash");
+        // Give the other voters a longer log, so that one of them remains the leader.
+        nodes.putKeyValue("account.ada", "hash");
 
         nodes.start(N1);
 
@@ -141,9 +142,10 @@ final class VoterRepairTest {
         stopUpToDate(N1);
         Path older = Files.copy(files(N1).database(), directory.resolve("older"));
         nodes.start(N1);
-        nodes.share("account.ada", "hash");
+        nodes.putKeyValue("account.ada", "hash");
         stopUpToDate(N1);
-        // A power failure takes the last commands from the database, but not from the log.
+        // Simulate a power failure, which loses the last commands from the database but not from
+        // the log.
         Files.copy(older, files(N1).database(), StandardCopyOption.REPLACE_EXISTING);
         for (NodeId lost : List.of(N2, N3)) {
             nodes.kill(lost);
@@ -165,7 +167,7 @@ final class VoterRepairTest {
     @Test
     void aMajorityThatReturnsAfterARecoveryYields() throws IOException {
         stopUpToDate(N1);
-        nodes.share("account.late", "only on n2 and n3");
+        nodes.putKeyValue("account.late", "only on n2 and n3");
         QuorumRecovery.Plan unused = new OfflineRecovery().recover(request(N1));
 
         nodes.start(N1);
@@ -183,7 +185,7 @@ final class VoterRepairTest {
         return new QuorumRecovery.Request(
                 survivor,
                 nodes.data(survivor),
-                NodesOfCluster.stores(),
+                TestCluster.stores(),
                 null,
                 Map.of("broker.strategy", "sync"),
                 System.currentTimeMillis());
@@ -211,19 +213,20 @@ final class VoterRepairTest {
                                             node ->
                                                     now.includes(
                                                             node,
-                                                            founders.members()
+                                                            initialVoters
+                                                                    .members()
                                                                     .getOrDefault(node, 0)));
                 },
                 () -> "new members on " + replaced + ": " + state().voters());
     }
 
     private void stopUpToDate(NodeId node) {
-        ControllerState wanted = state();
+        ControllerState expected = state();
         await(
                 () -> {
                     ControllerState own = nodes.applied(node);
-                    return own.configuration().revision() == wanted.configuration().revision()
-                            && own.keyValues().revision() == wanted.keyValues().revision();
+                    return own.configuration().revision() == expected.configuration().revision()
+                            && own.keyValues().revision() == expected.keyValues().revision();
                 },
                 () -> node + " is up to date");
         nodes.kill(node);

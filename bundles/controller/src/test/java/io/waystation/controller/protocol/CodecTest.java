@@ -10,31 +10,31 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.Election;
 import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.LastWord;
+import io.waystation.controller.LastReplicaReport;
 import io.waystation.controller.NoteElection;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.Message.Answer;
-import io.waystation.controller.protocol.Message.Beats;
-import io.waystation.controller.protocol.Message.Electorate;
-import io.waystation.controller.protocol.Message.Enrolled;
-import io.waystation.controller.protocol.Message.HandOverOrder;
-import io.waystation.controller.protocol.Message.Inquiry;
-import io.waystation.controller.protocol.Message.Knowledge;
-import io.waystation.controller.protocol.Message.Newcomer;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
+import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.EmptyNodeNotice;
+import io.waystation.controller.protocol.Message.GroupVote;
+import io.waystation.controller.protocol.Message.GroupVoteRequest;
+import io.waystation.controller.protocol.Message.HandOverRequest;
+import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.MembershipRequest;
+import io.waystation.controller.protocol.Message.MembershipResponse;
 import io.waystation.controller.protocol.Message.Noted;
-import io.waystation.controller.protocol.Message.Opinion;
-import io.waystation.controller.protocol.Message.Opinions;
-import io.waystation.controller.protocol.Message.Placed;
-import io.waystation.controller.protocol.Message.Question;
-import io.waystation.controller.protocol.Message.Questions;
-import io.waystation.controller.protocol.Message.ReplicaBeat;
+import io.waystation.controller.protocol.Message.PlacementUpdate;
+import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.controller.protocol.Message.Request;
-import io.waystation.controller.protocol.Message.RollCall;
-import io.waystation.controller.protocol.Message.SelfElected;
+import io.waystation.controller.protocol.Message.StateRequest;
+import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.controller.protocol.Message.Told;
-import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.controller.protocol.Message.VoteRequest;
+import io.waystation.controller.protocol.Message.VoteResponse;
+import io.waystation.controller.protocol.Message.VoterSetUpdate;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -57,7 +57,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is written is what is read, and nothing else is. */
+/**
+ * Tests that commands, messages and records survive a round trip, and that malformed input is
+ * refused.
+ */
 class CodecTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId A = new NodeId("a");
@@ -71,9 +74,9 @@ class CodecTest {
             new ReplaceConfiguration(
                     Long.MIN_VALUE, "ä", 5, 0, 0, Map.of("group.g.minInSync", "3", "other", "x"));
 
-    private static final ChangeKeyValues SHARE =
+    private static final ChangeKeyValues CHANGE_KEY_VALUES =
             new ChangeKeyValues(4, 0, Map.of("account.ü", "x"));
-    private static final NoteElection NOTE =
+    private static final NoteElection RECORD_ELECTION =
             new NoteElection(
                     GROUP,
                     new Election(
@@ -94,25 +97,25 @@ class CodecTest {
                 new GroupCommand.Elect(GROUP, 9, A, Map.of(A, END, B, LogEnd.EMPTY), true),
                 new GroupCommand.Reaffirm(GROUP, 9),
                 new GroupCommand.PermitUnclean(GROUP, 9, B),
-                new GroupCommand.ExtendReach(GROUP, 1L << 40),
+                new GroupCommand.ExtendPositionLimit(GROUP, 1L << 40),
                 new GroupCommand.HandOver(GROUP, A, TERM, 9, B, END),
                 new GroupCommand.ChangeStrategy(GROUP, A, 9, NEXT),
                 REPLACE,
                 new ChangeVoters(4, Map.of(A, 0, B, 7)),
-                NOTE,
-                SHARE);
+                RECORD_ELECTION,
+                CHANGE_KEY_VALUES);
     }
 
     static Stream<Message> messages() {
         GroupRecord group = group();
         return Stream.of(
-                new Beats(
+                new HeartbeatRequest(
                         1,
                         5,
                         List.of(
-                                new ReplicaBeat(
+                                new ReplicaHeartbeat(
                                         GROUP, 1, REPORT, TERM, 2, END, Map.of("a", "é"), 70),
-                                new ReplicaBeat(
+                                new ReplicaHeartbeat(
                                         GROUP, 1, REPORT, null, 0, LogEnd.EMPTY, Map.of(), 0))),
                 new Told(
                         2,
@@ -120,39 +123,40 @@ class CodecTest {
                                 new Answer(GROUP, 1, TERM, null),
                                 new Answer(GROUP, 1, null, group.decision()))),
                 new Request(new GroupCommand.Reaffirm(GROUP, 9), true),
-                new Questions(List.of(new Question(GROUP, 4), new Question(GROUP, 0))),
-                new Opinions(List.of(new Opinion(GROUP, 4, true, false))),
-                new Inquiry(3),
-                new Knowledge(3, null, ControllerState.EMPTY, List.of(), List.of()),
-                new Knowledge(
+                new VoteRequest(
+                        List.of(new GroupVoteRequest(GROUP, 4), new GroupVoteRequest(GROUP, 0))),
+                new VoteResponse(List.of(new GroupVote(GROUP, 4, true, false))),
+                new StateRequest(3),
+                new StateResponse(3, null, ControllerState.EMPTY, List.of(), List.of()),
+                new StateResponse(
                         3,
                         A,
                         state(),
                         List.of(new ReplicaView(GROUP, A, 4, Map.of("a", "1"), END)),
-                        List.of(new LastWord(GROUP, B, 5, 6, 7))),
-                new HandOverOrder(GROUP, 4, B),
-                new Placed(new Placement(GROUP, List.of(B, A))),
-                new SelfElected(GROUP, List.of(A, B), Map.of("strategy", "raft")),
-                new Wished(
+                        List.of(new LastReplicaReport(GROUP, B, 5, 6, 7))),
+                new HandOverRequest(GROUP, 4, B),
+                new PlacementUpdate(new Placement(GROUP, List.of(B, A))),
+                new DesiredStateRequest(GROUP, List.of(A, B), Map.of("strategy", "raft")),
+                new DesiredStateResponse(
                         GROUP,
                         new GroupWish(
                                 List.of(B, A),
                                 Set.of(A),
                                 Map.of("strategy", "raft", "retentionHours", "1"),
                                 group.era())),
-                new Electorate(new VoterSet(5, Map.of(A, 0, B, Integer.MAX_VALUE))),
-                new RollCall(true),
-                new Enrolled(7, 5, true),
-                new Newcomer(),
-                new Message.Unavailable(new GroupName("g")),
-                new Noted(NOTE));
+                new VoterSetUpdate(new VoterSet(5, Map.of(A, 0, B, Integer.MAX_VALUE))),
+                new MembershipRequest(true),
+                new MembershipResponse(7, 5, true),
+                new EmptyNodeNotice(),
+                new Message.ReplicaUnavailable(new GroupName("g")),
+                new Noted(RECORD_ELECTION));
     }
 
     private static GroupRecord group() {
         return Objects.requireNonNull(state().group(GROUP));
     }
 
-    /** With something in each of its fields. */
+    /** Returns a state in which every encoded field is populated. */
     private static ControllerState state() {
         ControllerState state = ControllerState.EMPTY;
         for (ControllerCommand command :
@@ -170,8 +174,8 @@ class CodecTest {
                         REPLACE,
                         new ChangeVoters(0, Map.of(A, 0, B, 7)),
                         new ReplaceConfiguration(6, "ü", 7, 1, 0, Map.of()),
-                        NOTE,
-                        SHARE)) {
+                        RECORD_ELECTION,
+                        CHANGE_KEY_VALUES)) {
             state = state.apply(command).state();
         }
         assertEquals(A, Objects.requireNonNull(state.group(GROUP)).master());
@@ -181,18 +185,18 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void readsWhatCommandsWrite(ControllerCommand command) {
+    void roundTripsCommands(ControllerCommand command) {
         assertEquals(command, CommandCodec.decode(CommandCodec.encode(command)));
     }
 
     @ParameterizedTest
     @MethodSource("messages")
-    void readsWhatMessagesWrite(Message message) {
+    void roundTripsMessages(Message message) {
         assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));
     }
 
     @Test
-    void readsWhatRecordsAndSnapshotsWrite() {
+    void roundTripsRecordsAndSnapshots() {
         GroupRecord group = group();
         assertEquals(group, RecordCodec.decode(RecordCodec.encode(group)));
         ControllerState state = state();
@@ -210,14 +214,14 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void refusesWhatIsCutOrLongerOrOfAnotherVersion(Message message) {
-        ByteBuffer whole = MessageCodec.encode(message);
-        int length = whole.remaining();
+    void refusesTruncatedOversizedOrUnknownVersionMessage(Message message) {
+        ByteBuffer encoded = MessageCodec.encode(message);
+        int length = encoded.remaining();
         for (int end = 0; end < length; end++) {
-            assertRefused(whole.slice(0, end));
+            assertRefused(encoded.slice(0, end));
         }
-        assertRefused(ByteBuffer.allocate(length + 1).put(whole.duplicate()).clear());
-        assertRefused(ByteBuffer.allocate(length).put(whole.duplicate()).put(0, (byte) 9).flip());
+        assertRefused(ByteBuffer.allocate(length + 1).put(encoded.duplicate()).clear());
+        assertRefused(ByteBuffer.allocate(length).put(encoded.duplicate()).put(0, (byte) 9).flip());
     }
 
     private static void assertRefused(ByteBuffer bytes) {

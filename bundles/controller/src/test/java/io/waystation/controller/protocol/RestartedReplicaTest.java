@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.protocol.Message.Beats;
-import io.waystation.controller.protocol.Message.ReplicaBeat;
-import io.waystation.controller.protocol.Message.Unavailable;
+import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.ReplicaUnavailable;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
@@ -24,20 +24,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** What a voter makes of the reports of a restarted replica. */
+/** Tests how a voter handles the reports of a restarted replica. */
 final class RestartedReplicaTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId A = new NodeId("a");
-    private static final Map<String, String> UNVERIFIED = Map.of(ReplicaBeat.UNVERIFIED, "true");
+    private static final Map<String, String> UNVERIFIED =
+            Map.of(ReplicaHeartbeat.UNVERIFIED, "true");
 
-    private final LoneVoter voter = new LoneVoter(GROUP, List.of(A));
-    private long lastStart;
+    private final SingleVoter voter = new SingleVoter(GROUP, List.of(A));
+    private long lastIncarnation;
 
     @BeforeEach
     void elect() {
-        voter.ticks();
+        voter.tick();
         start("data", "first volume", UNVERIFIED);
-        voter.ticks();
+        voter.tick();
         assertEquals(A, group().master());
     }
 
@@ -66,21 +67,21 @@ final class RestartedReplicaTest {
 
     @Test
     void aReplicaIsUnavailableUntilItReportsOrDisconnects() {
-        HeardReplicas heard = new HeardReplicas();
-        heard.unavailable(A, GROUP);
-        assertEquals(Set.of(A), heard.reports(group(), 0).unavailable());
-        heard.disconnected(A);
-        assertEquals(Set.of(), heard.reports(group(), 0).unavailable());
+        ReplicaTracker tracker = new ReplicaTracker();
+        tracker.markUnavailable(A, GROUP);
+        assertEquals(Set.of(A), tracker.reports(group(), 0).unavailable());
+        tracker.disconnected(A);
+        assertEquals(Set.of(), tracker.reports(group(), 0).unavailable());
 
-        heard.unavailable(A, GROUP);
-        heard.hear(A, beat("data", "first volume", UNVERIFIED), 0);
+        tracker.markUnavailable(A, GROUP);
+        tracker.onHeartbeat(A, heartbeat("data", "first volume", UNVERIFIED), 0);
 
-        assertEquals(Set.of(), heard.reports(group(), 0).unavailable());
+        assertEquals(Set.of(), tracker.reports(group(), 0).unavailable());
     }
 
     @Test
     void keepsTheBytesOfTheUnavailableMessage() {
-        ByteBuffer encoded = MessageCodec.encode(new Unavailable(GROUP));
+        ByteBuffer encoded = MessageCodec.encode(new ReplicaUnavailable(GROUP));
         byte[] bytes = new byte[encoded.remaining()];
         encoded.get(bytes);
 
@@ -88,14 +89,16 @@ final class RestartedReplicaTest {
     }
 
     private void start(String replicaId, String volume, Map<String, String> options) {
-        ReplicaBeat beat = beat(replicaId, volume, options);
-        voter.hears(A, new Beats(1, 0, List.of(beat)));
+        ReplicaHeartbeat heartbeat = heartbeat(replicaId, volume, options);
+        voter.receive(A, new HeartbeatRequest(1, 0, List.of(heartbeat)));
     }
 
-    private ReplicaBeat beat(String replicaId, String volume, Map<String, String> options) {
+    private ReplicaHeartbeat heartbeat(
+            String replicaId, String volume, Map<String, String> options) {
         ReplicaIdentity identity = new ReplicaIdentity(replicaId, volume, "boot", true, true);
         ReplicaReport report = new ReplicaReport(identity, LogEnd.EMPTY);
-        return new ReplicaBeat(GROUP, ++lastStart, report, null, 0, LogEnd.EMPTY, options, 0);
+        return new ReplicaHeartbeat(
+                GROUP, ++lastIncarnation, report, null, 0, LogEnd.EMPTY, options, 0);
     }
 
     private GroupRecord group() {

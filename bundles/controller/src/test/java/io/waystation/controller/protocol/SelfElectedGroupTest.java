@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.ReplicaView;
-import io.waystation.controller.protocol.LoneVoter.Sent;
-import io.waystation.controller.protocol.Message.Placed;
-import io.waystation.controller.protocol.Message.SelfElected;
-import io.waystation.controller.protocol.Message.Wished;
+import io.waystation.controller.protocol.Message.DesiredStateRequest;
+import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.PlacementUpdate;
+import io.waystation.controller.protocol.SingleVoter.Sent;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Members of a group whose strategy elects by itself: the controller wants, the master tells. */
+/**
+ * Tests the membership of a self-electing group, in which the controller publishes the desired
+ * members and the master reports the actual ones.
+ */
 final class SelfElectedGroupTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId A = new NodeId("a");
@@ -31,11 +34,11 @@ final class SelfElectedGroupTest {
     private static final NodeId C = new NodeId("c");
     private static final NodeId D = new NodeId("d");
 
-    private final LoneVoter voter = new LoneVoter(GROUP, List.of(A, B, C));
+    private final SingleVoter voter = new SingleVoter(GROUP, List.of(A, B, C));
 
     @Test
-    void itsMembersAreThoseThatItsMasterTellsAndNobodyGoesBeforeThat() {
-        voter.ticks();
+    void removesMemberOnlyAfterMasterReportsRemoval() {
+        voter.tick();
         assertEquals(List.of(A, B, C), voter.membersOf(GROUP));
         voter.propose(
                 new ReplaceConfiguration(
@@ -46,36 +49,48 @@ final class SelfElectedGroupTest {
                         0,
                         Map.of(Configuration.key(GROUP, Configuration.MEMBERS), "a+b+d")));
         Map<String, String> options = Map.of(Configuration.MEMBERS, "a+b+d");
-        GroupWish wish = new GroupWish(List.of(A, B, D), Set.of(), options, Era.FIRST);
-        Placement invitation = new Placement(GROUP, List.of(A, B, D));
+        GroupWish desiredState = new GroupWish(List.of(A, B, D), Set.of(), options, Era.FIRST);
+        Placement placement = new Placement(GROUP, List.of(A, B, D));
 
-        assertEquals(List.of(new Sent(A, new Wished(GROUP, wish))), asks(A, List.of(A, B, C)));
-        assertEquals(List.of(new Sent(C, new Wished(GROUP, wish))), asks(C, List.of()));
         assertEquals(
-                List.of(new Sent(B, new Placed(invitation)), new Sent(D, new Placed(invitation))),
-                voter.ticks());
+                List.of(new Sent(A, new DesiredStateResponse(GROUP, desiredState))),
+                requestDesiredState(A, List.of(A, B, C)));
+        assertEquals(
+                List.of(new Sent(C, new DesiredStateResponse(GROUP, desiredState))),
+                requestDesiredState(C, List.of()));
+        assertEquals(
+                List.of(
+                        new Sent(B, new PlacementUpdate(placement)),
+                        new Sent(D, new PlacementUpdate(placement))),
+                voter.tick());
         assertEquals(List.of(A, B, C), voter.membersOf(GROUP));
 
-        assertEquals(List.of(new Sent(A, new Wished(GROUP, wish))), asks(A, List.of(D, B, A)));
-        voter.ticks();
+        assertEquals(
+                List.of(new Sent(A, new DesiredStateResponse(GROUP, desiredState))),
+                requestDesiredState(A, List.of(D, B, A)));
+        voter.tick();
         assertEquals(List.of(A, B, D), voter.membersOf(GROUP));
         assertEquals(
-                List.of(new Sent(C, new Wished(GROUP, wish)), new Sent(C, new Placed(invitation))),
-                asks(C, List.of()));
+                List.of(
+                        new Sent(C, new DesiredStateResponse(GROUP, desiredState)),
+                        new Sent(C, new PlacementUpdate(placement))),
+                requestDesiredState(C, List.of()));
     }
 
     @Test
-    void aReplicaThatRejoinsAsANewMemberIsStillWanted() {
-        voter.ticks();
+    void replicaRejoiningAsNewMemberRemainsDesired() {
+        voter.tick();
 
         // The master has removed C's old member; the new one is a learner.
-        asks(A, List.of(A, B));
-        voter.ticks();
-        voter.ticks();
+        requestDesiredState(A, List.of(A, B));
+        voter.tick();
+        voter.tick();
         assertEquals(List.of(A, B), voter.membersOf(GROUP));
         Map<String, String> options = Map.of(Configuration.MEMBERS, "a+b+c");
-        GroupWish wish = new GroupWish(List.of(A, B, C), Set.of(), options, Era.FIRST);
-        assertEquals(List.of(new Sent(C, new Wished(GROUP, wish))), asks(C, List.of()));
+        GroupWish desiredState = new GroupWish(List.of(A, B, C), Set.of(), options, Era.FIRST);
+        assertEquals(
+                List.of(new Sent(C, new DesiredStateResponse(GROUP, desiredState))),
+                requestDesiredState(C, List.of()));
     }
 
     @Test
@@ -84,16 +99,17 @@ final class SelfElectedGroupTest {
         Map<String, String> options = Map.of("strategy", "raft");
         LogEnd end = new LogEnd(7, Term.of(1, 2, 3), 900);
 
-        groups.hear(A, new SelfElected(GROUP, List.of(), options).withEnd(end), 0);
+        groups.onReport(A, new DesiredStateRequest(GROUP, List.of(), options).withEnd(end), 0);
         assertEquals(
                 List.of(new ReplicaView(GROUP, A, 0, options, end)), groups.replicas(GROUP, 0));
 
-        groups.hear(B, new SelfElected(GROUP, List.of(A, B), options).withEnd(end), 0);
+        groups.onReport(B, new DesiredStateRequest(GROUP, List.of(A, B), options).withEnd(end), 0);
         assertEquals(LogEnd.EMPTY, groups.replicas(GROUP, 0).getFirst().end());
     }
 
-    /** What a node gets for an answer. */
-    private List<Sent> asks(NodeId node, List<NodeId> members) {
-        return voter.hears(node, new SelfElected(GROUP, members, Map.of("strategy", "raft")));
+    /** Sends a node's request for its desired state, and returns the voter's responses. */
+    private List<Sent> requestDesiredState(NodeId node, List<NodeId> members) {
+        return voter.receive(
+                node, new DesiredStateRequest(GROUP, members, Map.of("strategy", "raft")));
     }
 }

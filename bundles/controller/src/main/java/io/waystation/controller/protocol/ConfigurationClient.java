@@ -22,46 +22,49 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Has the configuration document changed: asks for a whole new content in place of the one that was
- * seen, again and again, and looks whose revision it became.
+ * Changes the configuration document from any node. It submits the complete new content against the
+ * expected revision, retries until the revision changes, and then checks the request id to see
+ * whether its own change won.
  */
-final class ConfigurationChanges implements ConfigurationDocument {
-    private final Inquiries inquiries;
+final class ConfigurationClient implements ConfigurationDocument {
+    private final AdminClient admin;
     private final NodeMastership node;
 
-    ConfigurationChanges(Inquiries inquiries, NodeMastership node) {
-        this.inquiries = inquiries;
+    ConfigurationClient(AdminClient admin, NodeMastership node) {
+        this.admin = admin;
         this.node = node;
     }
 
     @Override
     public CompletionStage<Configuration> read() {
-        return inquiries.view().thenApply(view -> view.state().configuration());
+        return admin.view().thenApply(view -> view.state().configuration());
     }
 
     @Override
     public CompletionStage<Outcome> change(
-            long seenRevision, String author, Map<String, Optional<String>> changes) {
+            long expectedRevision, String author, Map<String, Optional<String>> changes) {
         return replace(
-                seenRevision,
-                now -> {
-                    Map<String, String> values = new TreeMap<>(now.values());
+                expectedRevision,
+                current -> {
+                    Map<String, String> values = new TreeMap<>(current.values());
                     changes.forEach(
-                            (key, value) -> values.compute(key, (same, old) -> value.orElse(null)));
-                    return command(seenRevision, author, Revision.NONE, values);
+                            (key, value) ->
+                                    values.compute(key, (sameKey, old) -> value.orElse(null)));
+                    return command(expectedRevision, author, Revision.NONE, values);
                 });
     }
 
     @Override
-    public CompletionStage<Outcome> rollBack(long seenRevision, String author, long toRevision) {
+    public CompletionStage<Outcome> rollBack(
+            long expectedRevision, String author, long toRevision) {
         return replace(
-                seenRevision,
-                now ->
+                expectedRevision,
+                current ->
                         command(
-                                seenRevision,
+                                expectedRevision,
                                 author,
                                 toRevision,
-                                now.valuesAt(toRevision)
+                                current.valuesAt(toRevision)
                                         .orElseThrow(
                                                 () ->
                                                         refused(
@@ -71,40 +74,42 @@ final class ConfigurationChanges implements ConfigurationDocument {
     }
 
     private ReplaceConfiguration command(
-            long seenRevision, String author, long rollsBackTo, Map<String, String> values) {
+            long expectedRevision, String author, long rollsBackTo, Map<String, String> values) {
         return new ReplaceConfiguration(
                 node.environment().random().nextLong(),
                 author,
                 node.environment().clock().wallMs(),
-                seenRevision,
+                expectedRevision,
                 rollsBackTo,
                 values);
     }
 
     private CompletionStage<Outcome> replace(
-            long seenRevision, Function<Configuration, ReplaceConfiguration> draft) {
-        return inquiries
-                .view()
+            long expectedRevision, Function<Configuration, ReplaceConfiguration> draft) {
+        return admin.view()
                 .thenCompose(
                         view -> {
-                            Configuration now = view.state().configuration();
-                            if (now.revision() != seenRevision) {
-                                return done(new Outcome.Overtaken(now));
+                            Configuration current = view.state().configuration();
+                            if (current.revision() != expectedRevision) {
+                                return completed(new Outcome.Overtaken(current));
                             }
-                            ReplaceConfiguration command = draft.apply(now);
-                            if (command.values().equals(now.values())) {
-                                return done(new Outcome.Done(now));
+                            ReplaceConfiguration command = draft.apply(current);
+                            if (command.values().equals(current.values())) {
+                                return completed(new Outcome.Done(current));
                             }
                             check(command, view.state());
-                            return pursue(command);
+                            return submit(command);
                         });
     }
 
-    private static CompletionStage<Outcome> done(Outcome outcome) {
+    private static CompletionStage<Outcome> completed(Outcome outcome) {
         return CompletableFuture.completedStage(outcome);
     }
 
-    /** Voters take what they are asked for: they look at order and bounds alone. */
+    /**
+     * Validates a change before it is submitted, because voters check only the revision and the
+     * size limits.
+     */
     private void check(ReplaceConfiguration command, ControllerState state) {
         Configuration.difference(state.configuration().values(), command.values())
                 .forEach(
@@ -122,7 +127,10 @@ final class ConfigurationChanges implements ConfigurationDocument {
         }
     }
 
-    /** A rollback in particular could otherwise move replicas or votes to a node that is gone. */
+    /**
+     * Refuses members and voters on decommissioned nodes, which a rollback in particular could
+     * otherwise restore.
+     */
     private static void checkNotRemoved(String key, Map<String, String> values, Topology topology) {
         if (key.equals(Configuration.VOTERS) || key.endsWith("." + Configuration.MEMBERS)) {
             for (NodeId node : Configuration.nodes(values, key)) {
@@ -133,10 +141,10 @@ final class ConfigurationChanges implements ConfigurationDocument {
         }
     }
 
-    private CompletionStage<Outcome> pursue(ReplaceConfiguration command) {
-        return Pursuit.of(
+    private CompletionStage<Outcome> submit(ReplaceConfiguration command) {
+        return RetryingCommand.submit(
                 node,
-                inquiries,
+                admin,
                 command,
                 state ->
                         state.configuration().revision() == command.expectedRevision()
@@ -144,11 +152,11 @@ final class ConfigurationChanges implements ConfigurationDocument {
                                 : Optional.of(outcome(command, state.configuration())));
     }
 
-    private static Outcome outcome(ReplaceConfiguration command, Configuration now) {
-        Revision next = now.since(command.expectedRevision()).getFirst();
-        return next.request() == command.request()
-                ? new Outcome.Done(now)
-                : new Outcome.Overtaken(now);
+    private static Outcome outcome(ReplaceConfiguration command, Configuration current) {
+        Revision next = current.since(command.expectedRevision()).getFirst();
+        return next.requestId() == command.request()
+                ? new Outcome.Done(current)
+                : new Outcome.Overtaken(current);
     }
 
     private static WaystationException refused(String message) {

@@ -11,74 +11,77 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Asks the controller for a command, again and again, until its state tells what became of it. The
- * command must come to nothing when it is carried out a second time.
+ * Resends a command to the controller until the controller's state shows its outcome. The command
+ * must be idempotent.
  *
- * @param <T> what it can come to
+ * @param <T> the type of the outcome
  */
-final class Pursuit<T> {
-    private static final long LOOK_NS = 30_000_000;
-    private static final long AGAIN_NS = 200_000_000;
+final class RetryingCommand<T> {
+    private static final long POLL_DELAY_NS = 30_000_000;
+    private static final long RETRY_INTERVAL_NS = 200_000_000;
 
-    /** With the look at the end, which takes three seconds at the most, less than ten seconds. */
-    private static final long PATIENCE_NS = 3_500_000_000L;
+    /**
+     * The time after which retries stop. Together with the final poll, which takes at most three
+     * seconds, it stays below the documented limit of ten seconds.
+     */
+    private static final long TIMEOUT_NS = 3_500_000_000L;
 
     private final NodeMastership node;
-    private final Inquiries inquiries;
+    private final AdminClient admin;
     private final ControllerCommand command;
     private final Function<ControllerState, Optional<T>> outcome;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private final long untilNs;
+    private final long deadlineNs;
 
-    private Pursuit(
+    private RetryingCommand(
             NodeMastership node,
-            Inquiries inquiries,
+            AdminClient admin,
             ControllerCommand command,
             Function<ControllerState, Optional<T>> outcome) {
         this.node = node;
-        this.inquiries = inquiries;
+        this.admin = admin;
         this.command = command;
         this.outcome = outcome;
-        untilNs = node.environment().clock().monotonicNs() + PATIENCE_NS;
+        deadlineNs = node.environment().clock().monotonicNs() + TIMEOUT_NS;
     }
 
     /**
-     * To be called on the node's executor, where answers come.
+     * Submits a command. Must be called on the node's executor, where the responses arrive.
      *
-     * @param outcome empty while it is open
+     * @param outcome derives the outcome from the controller's state; returns empty while the
+     *     command is undecided
      */
-    static <T> CompletionStage<T> of(
+    static <T> CompletionStage<T> submit(
             NodeMastership node,
-            Inquiries inquiries,
+            AdminClient admin,
             ControllerCommand command,
             Function<ControllerState, Optional<T>> outcome) {
-        Pursuit<T> pursuit = new Pursuit<>(node, inquiries, command, outcome);
-        pursuit.ask();
-        return pursuit.result;
+        RetryingCommand<T> retrying = new RetryingCommand<>(node, admin, command, outcome);
+        retrying.send();
+        return retrying.result;
     }
 
-    private void ask() {
-        node.request(command);
-        node.executor().schedule(LOOK_NS, this::look);
+    private void send() {
+        node.sendCommand(command);
+        node.executor().schedule(POLL_DELAY_NS, this::poll);
     }
 
-    private void look() {
-        inquiries
-                .view()
+    private void poll() {
+        admin.view()
                 .whenComplete(
                         (view, failure) -> {
                             Optional<T> known =
                                     view == null ? Optional.empty() : outcome.apply(view.state());
                             if (known.isPresent()) {
                                 result.complete(known.get());
-                            } else if (node.environment().clock().monotonicNs() - untilNs >= 0) {
+                            } else if (node.environment().clock().monotonicNs() - deadlineNs >= 0) {
                                 result.completeExceptionally(
                                         new WaystationException(
                                                 Category.RETRY,
                                                 "The change timed out and may still be applied:"
                                                         + " check before you retry"));
                             } else {
-                                node.executor().schedule(AGAIN_NS, this::ask);
+                                node.executor().schedule(RETRY_INTERVAL_NS, this::send);
                             }
                         });
     }

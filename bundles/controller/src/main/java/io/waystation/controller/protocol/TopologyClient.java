@@ -15,21 +15,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Submits a topology change until it is in effect, validating it again if another came first. */
-final class TopologyChanges implements TopologyAdmin {
+/**
+ * Submits a topology change until it is in effect, and validates it again after each concurrent
+ * change.
+ */
+final class TopologyClient implements TopologyAdmin {
     private static final int ATTEMPTS_MAX = 10;
 
-    private final Inquiries inquiries;
+    private final AdminClient admin;
     private final NodeMastership node;
 
-    TopologyChanges(Inquiries inquiries, NodeMastership node) {
-        this.inquiries = inquiries;
+    TopologyClient(AdminClient admin, NodeMastership node) {
+        this.admin = admin;
         this.node = node;
     }
 
     @Override
     public CompletionStage<Topology> change(String author, TopologyChange change) {
-        return inquiries.view().thenCompose(view -> attempt(view.state(), author, change, 0));
+        return admin.view().thenCompose(view -> attempt(view.state(), author, change, 0));
     }
 
     private CompletionStage<Topology> attempt(
@@ -47,9 +50,9 @@ final class TopologyChanges implements TopologyAdmin {
         long revision = state.topology().revision();
         ChangeTopology command =
                 new ChangeTopology(revision, author, node.environment().clock().wallMs(), change);
-        return Pursuit.of(
+        return RetryingCommand.submit(
                         node,
-                        inquiries,
+                        admin,
                         command,
                         next ->
                                 Optional.of(next)

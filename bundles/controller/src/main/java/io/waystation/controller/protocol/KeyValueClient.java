@@ -10,31 +10,34 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Has what the consoles share changed, and looks whose change it became. */
-final class KeyValueChanges implements KeyValueStore {
-    private final Inquiries inquiries;
+/**
+ * Reads and changes the consoles' key-value store from any node. A change is retried until the
+ * state shows whether it was applied.
+ */
+final class KeyValueClient implements KeyValueStore {
+    private final AdminClient admin;
     private final NodeMastership node;
 
-    KeyValueChanges(Inquiries inquiries, NodeMastership node) {
-        this.inquiries = inquiries;
+    KeyValueClient(AdminClient admin, NodeMastership node) {
+        this.admin = admin;
         this.node = node;
     }
 
     @Override
     public CompletionStage<KeyValues> read() {
-        return inquiries.view().thenApply(view -> view.state().keyValues());
+        return admin.view().thenApply(view -> view.state().keyValues());
     }
 
     @Override
-    public CompletionStage<Boolean> change(long seenRevision, Map<String, String> changes) {
+    public CompletionStage<Boolean> change(long expectedRevision, Map<String, String> changes) {
         ChangeKeyValues command =
-                new ChangeKeyValues(node.environment().random().nextLong(), seenRevision, changes);
-        return inquiries
-                .view()
+                new ChangeKeyValues(
+                        node.environment().random().nextLong(), expectedRevision, changes);
+        return admin.view()
                 .thenCompose(
                         view ->
                                 switch (view.state().apply(command).verdict()) {
-                                    case CONFIRMED -> pursue(command);
+                                    case CONFIRMED -> submit(command);
                                     case INVALID ->
                                             CompletableFuture.failedStage(
                                                     new WaystationException(
@@ -43,7 +46,8 @@ final class KeyValueChanges implements KeyValueStore {
                                 });
     }
 
-    private CompletionStage<Boolean> pursue(ChangeKeyValues command) {
-        return Pursuit.of(node, inquiries, command, state -> state.keyValues().outcome(command));
+    private CompletionStage<Boolean> submit(ChangeKeyValues command) {
+        return RetryingCommand.submit(
+                node, admin, command, state -> state.keyValues().outcome(command));
     }
 }

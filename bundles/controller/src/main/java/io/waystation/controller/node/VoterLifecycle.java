@@ -2,8 +2,8 @@ package io.waystation.controller.node;
 
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.VoterSet;
-import io.waystation.controller.protocol.Message.Newcomer;
-import io.waystation.controller.protocol.Message.RollCall;
+import io.waystation.controller.protocol.Message.EmptyNodeNotice;
+import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.ToVoter;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftMember;
@@ -30,33 +30,37 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node's place among the voters: taken by the member that it has on its disk, by a first one when
- * all nodes that it knows are as new, or by another one when the voter that leads calls for it. A
- * node that has lost its disk cannot tell itself from a new one; but the others can: they know what
- * was decided, and do not say that they are new.
+ * Starts, stops and repairs this node's voter. The voter starts as the Raft member stored on disk,
+ * as an initial member once all known nodes have reported that they are empty, or as a new member
+ * at the leader's request. A node that has lost its disk cannot distinguish that from a first
+ * start. It still creates no second controller, because peers that have state do not report that
+ * they are empty.
  *
- * <p>A damaged voter stops. Its files are set aside only when a leader calls it, which proves that
- * the others can rebuild it; it then joins as a new member. So does a voter that is called by the
- * leader of a later recovery.
+ * <p>A damaged voter stops. Its files are set aside only when a leader contacts it, which proves
+ * that the others can rebuild it; it then joins as a new member. The same happens to a voter that
+ * is contacted by the leader of a later recovery.
  */
-final class VoterSeat implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(VoterSeat.class);
+final class VoterLifecycle implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(VoterLifecycle.class);
     private static final int TASKS_MAX = 1_000;
-    private static final long GREET_AGAIN_NS = 200_000_000;
+    private static final long ANNOUNCE_INTERVAL_NS = 200_000_000;
 
     /**
-     * So often on end a node has to hear that it has no part: a voter may lead on for a second that
-     * others have replaced.
+     * The number of consecutive membership requests that must exclude this node before its voter
+     * stops. One is not enough, because a deposed leader may continue for a second.
      */
-    private static final int DISMISSALS_MIN = 4;
+    private static final int EXCLUSIONS_MIN = 4;
 
     private static final long RECOVERY_NS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long RECOVERY_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** With less free space a reopened voter would only fail again. */
+    /** The minimum free space for reopening a failed voter, which would otherwise fail again. */
     private static final long RECOVERY_FREE_BYTES = 256 << 10;
 
-    /** A voter that fails so often in a row, on a disk with free space, is damaged. */
+    /**
+     * The number of consecutive failures, on a disk with free space, after which a voter counts as
+     * damaged.
+     */
     private static final int FAILURES_MAX = 3;
 
     private static final long REBUILD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
@@ -77,24 +81,29 @@ final class VoterSeat implements AutoCloseable {
     private final RaftTimes raftTimes;
     private final SerialExecutor executor;
 
-    /** Whether this node is a cluster by itself, rather than one that has yet to meet its peers. */
-    private final boolean isAlone;
+    /**
+     * Whether this node is a single-node cluster, as opposed to a node that has not discovered its
+     * peers yet.
+     */
+    private final boolean isSingleNode;
 
     private volatile @Nullable VoterHost voter;
 
-    // By tasks of the executor alone:
-    private final Set<NodeId> others;
-    private final Set<NodeId> unheard;
-    private boolean isNew = true;
-    private int dismissals;
+    // The following fields are confined to the executor.
+    private final Set<NodeId> peers;
+    private final Set<NodeId> peersNotReportedEmpty;
+    private boolean isBootstrapping = true;
+    private int consecutiveExclusions;
     private int memberNumber;
-    private List<RaftMember> founders = List.of();
+    private List<RaftMember> initialMembers = List.of();
     private int failures;
     private @Nullable Long rebuiltNs;
     private long recoveryNs = RECOVERY_NS_MIN;
 
-    /** Blocks for the disk. */
-    VoterSeat(
+    /**
+     * Opens the stored voter, if there is one, and starts the periodic checks. Blocks on disk I/O.
+     */
+    VoterLifecycle(
             ControllerOptions options,
             ControllerNode node,
             NodeEnvironment environment,
@@ -105,11 +114,11 @@ final class VoterSeat implements AutoCloseable {
         this.environment = environment;
         this.groups = groups;
         this.raftTimes = raftTimes;
-        this.others = new TreeSet<>(node.nodes());
-        others.remove(options.self());
-        this.unheard = new TreeSet<>(others);
-        isAlone = others.isEmpty() && !environment.features().isRejoining();
-        directory = new VoterDirectory(options.folder());
+        this.peers = new TreeSet<>(node.nodes());
+        peers.remove(options.self());
+        this.peersNotReportedEmpty = new TreeSet<>(peers);
+        isSingleNode = peers.isEmpty() && !environment.features().isRejoining();
+        directory = new VoterDirectory(options.directory());
         health = node.health();
         try {
             openStored();
@@ -117,12 +126,12 @@ final class VoterSeat implements AutoCloseable {
             if (!directory.isDamage(e)) {
                 throw e;
             }
-            damaged(e);
+            markDamaged(e);
         }
         digests = new VoterDigests(node.transport());
         executor = environment.executor("voter-seat", TASKS_MAX);
-        executor.execute(this::greet);
-        executor.execute(this::compare);
+        executor.execute(this::announceEmpty);
+        executor.execute(this::compareDigests);
         executor.schedule(recoveryNs, this::recover);
         executor.schedule(SCRUB_INTERVAL_NS, this::scrub);
     }
@@ -131,18 +140,18 @@ final class VoterSeat implements AutoCloseable {
         if (Files.exists(directory.recoveredMarker())) {
             RecoveredVoter.createGroup(options.self(), directory, groups, raftTimes);
         }
-        OptionalInt known = VoterHost.number(options, groups);
-        if (known.isPresent() && !others.isEmpty() && !directory.hasDatabase()) {
+        OptionalInt known = VoterHost.storedMemberNumber(options, groups);
+        if (known.isPresent() && !peers.isEmpty() && !directory.hasDatabase()) {
             // The log could restore the state, but not this member's election agreements.
             throw new VoterDamagedException("its database is missing or empty");
         }
-        if (known.isPresent() || isAlone) {
-            take(known.orElseGet(this::newNumber));
+        if (known.isPresent() || isSingleNode) {
+            openVoter(known.orElseGet(this::newNumber));
         }
     }
 
-    private void damaged(RuntimeException cause) {
-        isNew = false;
+    private void markDamaged(RuntimeException cause) {
+        isBootstrapping = false;
         health.damaged(String.valueOf(cause.getMessage()));
     }
 
@@ -152,25 +161,25 @@ final class VoterSeat implements AutoCloseable {
      * expire.
      */
     private void recover() {
-        VoterHost here = voter;
-        RuntimeException failure = here == null ? null : here.failure();
-        if (here == null || failure == null) {
+        VoterHost host = voter;
+        RuntimeException failure = host == null ? null : host.failure();
+        if (host == null || failure == null) {
             recoveryNs = RECOVERY_NS_MIN;
             failures = 0;
-            if (here != null) {
+            if (host != null) {
                 health.healthy();
             }
-        } else if (options.folder().toFile().getUsableSpace() >= RECOVERY_FREE_BYTES) {
+        } else if (options.directory().toFile().getUsableSpace() >= RECOVERY_FREE_BYTES) {
             recoveryNs = Math.min(2 * recoveryNs, RECOVERY_NS_MAX);
             if (++failures >= FAILURES_MAX && directory.isDamage(failure)) {
-                damaged(failure);
+                markDamaged(failure);
             }
             try {
-                here.close();
-                take(memberNumber, founders);
+                host.close();
+                openVoter(memberNumber, initialMembers);
                 LOG.info("Controller voter reopened");
             } catch (VoterDamagedException e) {
-                damaged(e);
+                markDamaged(e);
             } catch (RuntimeException e) {
                 LOG.warn("Failed to reopen the controller voter; will retry: {}", e.toString());
             }
@@ -178,15 +187,15 @@ final class VoterSeat implements AutoCloseable {
         executor.schedule(recoveryNs, this::recover);
     }
 
-    private void compare() {
-        executor.schedule(COMPARE_INTERVAL_NS, this::compare);
-        VoterHost here = voter;
-        if (here == null || here.hasFailed()) {
+    private void compareDigests() {
+        executor.schedule(COMPARE_INTERVAL_NS, this::compareDigests);
+        VoterHost host = voter;
+        if (host == null || host.hasFailed()) {
             health.differsFrom(Set.of());
             return;
         }
         VoterDigests.Comparison comparison =
-                digests.compare(options.self(), here.applied(), here.isFollower());
+                digests.compare(options.self(), host.applied(), host.isFollower());
         health.differsFrom(comparison.isOutvoted() ? Set.of() : comparison.differing());
         if (comparison.isOutvoted()) {
             health.damaged("its state differs from that of " + comparison.differing());
@@ -199,15 +208,18 @@ final class VoterSeat implements AutoCloseable {
         }
     }
 
-    /** A leader sends its snapshot to new members, so a damaged one would block every rebuild. */
+    /**
+     * Verifies and repairs the newest snapshot. A leader sends its snapshot to new members, so a
+     * damaged one would block every rebuild.
+     */
     private void scrub() {
         executor.schedule(SCRUB_INTERVAL_NS, this::scrub);
-        VoterHost here = voter;
+        VoterHost host = voter;
         try {
-            if (here != null && !here.hasFailed()) {
+            if (host != null && !host.hasFailed()) {
                 Optional<SnapshotFiles> snapshot = SnapshotFiles.newest(directory.raft());
                 if (snapshot.isPresent()) {
-                    snapshot.get().repair(here.applied());
+                    snapshot.get().repair(host.applied());
                 }
             }
         } catch (IOException | WaystationException e) {
@@ -216,30 +228,36 @@ final class VoterSeat implements AutoCloseable {
     }
 
     private void closeVoter() {
-        VoterHost here = voter;
+        VoterHost host = voter;
         voter = null;
-        if (here != null) {
-            here.close();
+        if (host != null) {
+            host.close();
         }
     }
 
-    private void take(int number) {
-        take(number, founders(new RaftMember(options.self(), number)));
+    private void openVoter(int number) {
+        openVoter(number, initialMembers(new RaftMember(options.self(), number)));
     }
 
-    private void take(int number, List<RaftMember> firstMembers) {
+    private void openVoter(int number, List<RaftMember> firstMembers) {
         if (Files.exists(directory.divergedMarker())) {
             throw new VoterDamagedException("its state differed from that of a majority");
         }
         memberNumber = number;
-        founders = firstMembers;
+        initialMembers = firstMembers;
         RaftMember member = new RaftMember(options.self(), number);
-        voter = new VoterHost(member, founders, options, node, environment, groups, raftTimes);
+        voter =
+                new VoterHost(
+                        member, initialMembers, options, node, environment, groups, raftTimes);
     }
 
-    /** Those that begin together have to know each other's numbers. */
-    private List<RaftMember> founders(RaftMember member) {
-        if (isAlone) {
+    /**
+     * Returns the initial members of the Raft group, or an empty list for a member that joins
+     * later. Initial members all have the number 0, because they must know each other's numbers in
+     * advance.
+     */
+    private List<RaftMember> initialMembers(RaftMember member) {
+        if (isSingleNode) {
             return List.of(member);
         }
         return member.number() > 0
@@ -247,43 +265,47 @@ final class VoterSeat implements AutoCloseable {
                 : options.voters().voters().stream().map(node -> new RaftMember(node, 0)).toList();
     }
 
-    private void greet() {
-        VoterHost here = voter;
-        isNew &= here == null || here.knowsNothing();
-        if (isNew) {
-            others.forEach(other -> node.send(other, new Newcomer()));
-            executor.schedule(GREET_AGAIN_NS, this::greet);
+    private void announceEmpty() {
+        VoterHost host = voter;
+        isBootstrapping &= host == null || host.isEmpty();
+        if (isBootstrapping) {
+            peers.forEach(peer -> node.send(peer, new EmptyNodeNotice()));
+            executor.schedule(ANNOUNCE_INTERVAL_NS, this::announceEmpty);
         }
     }
 
     void receive(NodeId from, ToVoter message) {
-        VoterHost here = voter;
+        VoterHost host = voter;
         switch (message) {
-            case Newcomer newcomer -> {
-                executor.execute(() -> meet(from));
-                if (here != null) {
-                    here.reportEmpty(from);
+            case EmptyNodeNotice notice -> {
+                executor.execute(() -> onEmptyPeer(from));
+                if (host != null) {
+                    host.reportEmpty(from);
                 }
             }
-            case RollCall call -> {
+            case MembershipRequest request -> {
                 long recovery = recoveries.getOrDefault(from, 0L);
                 if (!isOutdated(recovery)) {
-                    executor.execute(() -> called(from, recovery, call.hasPart()));
-                    if (here != null && call.hasPart() && !isSupersededBy(recovery)) {
-                        here.receive(from, call);
+                    executor.execute(
+                            () -> onMembershipRequest(from, recovery, request.isIncluded()));
+                    if (host != null && request.isIncluded() && !isSupersededBy(recovery)) {
+                        host.receive(from, request);
                     }
                 }
             }
             default -> {
-                if (here != null) {
-                    here.receive(from, message);
+                if (host != null) {
+                    host.receive(from, message);
                 }
             }
         }
     }
 
-    /** Notes the voter set that a node announces. A leader does so before each roll call. */
-    void noteVoters(NodeId from, VoterSet voters) {
+    /**
+     * Records the recovery id of an announced voter set. A leader announces its set before each
+     * membership request.
+     */
+    void onVoterSetUpdate(NodeId from, VoterSet voters) {
         recoveries.put(from, voters.recovery());
     }
 
@@ -298,19 +320,22 @@ final class VoterSeat implements AutoCloseable {
         return own.version() > 0 && own.recovery() < recovery;
     }
 
-    private void meet(NodeId other) {
-        unheard.remove(other);
-        // A node that has lost its data must not replace the controller that it had.
-        boolean mayFound =
-                !others.isEmpty() && unheard.isEmpty() && !environment.features().isRejoining();
-        if (mayFound && isNew && options.isVoter() && voter == null) {
-            take(0);
+    private void onEmptyPeer(NodeId peer) {
+        peersNotReportedEmpty.remove(peer);
+        // A node that has lost its data must not create a new controller in place of the existing
+        // one.
+        boolean mayBootstrap =
+                !peers.isEmpty()
+                        && peersNotReportedEmpty.isEmpty()
+                        && !environment.features().isRejoining();
+        if (mayBootstrap && isBootstrapping && options.isInitialVoter() && voter == null) {
+            openVoter(0);
         }
     }
 
-    private void called(NodeId leader, long recovery, boolean hasPart) {
-        isNew = false;
-        dismissals = hasPart ? 0 : dismissals + 1;
+    private void onMembershipRequest(NodeId leader, long recovery, boolean isIncluded) {
+        isBootstrapping = false;
+        consecutiveExclusions = isIncluded ? 0 : consecutiveExclusions + 1;
         try {
             if (isSupersededBy(recovery)) {
                 closeVoter();
@@ -324,9 +349,9 @@ final class VoterSeat implements AutoCloseable {
             LOG.error("Failed to set the controller voter's files aside: {}", e.toString());
             return;
         }
-        if (hasPart && voter == null && !health.isDamaged()) {
+        if (isIncluded && voter == null && !health.isDamaged()) {
             join();
-        } else if (voter != null && dismissals >= DISMISSALS_MIN) {
+        } else if (voter != null && consecutiveExclusions >= EXCLUSIONS_MIN) {
             LOG.info("This node is no longer a voter of the controller");
             closeVoter();
         }
@@ -339,15 +364,17 @@ final class VoterSeat implements AutoCloseable {
 
     private void join() {
         try {
-            int known = VoterHost.number(options, groups).orElseGet(this::newNumber);
+            int known = VoterHost.storedMemberNumber(options, groups).orElseGet(this::newNumber);
             LOG.info("This node becomes a voter of the controller, as member {}", known);
             // The group exists, even if this node was alone when it started.
-            take(known, known == 0 ? founders(new RaftMember(options.self(), 0)) : List.of());
+            openVoter(
+                    known,
+                    known == 0 ? initialMembers(new RaftMember(options.self(), 0)) : List.of());
         } catch (RuntimeException e) {
             if (!directory.isDamage(e)) {
                 throw e;
             }
-            damaged(e);
+            markDamaged(e);
         }
     }
 
@@ -356,29 +383,29 @@ final class VoterSeat implements AutoCloseable {
     }
 
     Optional<VoterHost> running() {
-        return Optional.ofNullable(voter).filter(here -> !here.hasFailed());
+        return Optional.ofNullable(voter).filter(host -> !host.hasFailed());
     }
 
     private ControllerState state() {
-        VoterHost here = voter;
-        return here == null ? ControllerState.EMPTY : here.state();
+        VoterHost host = voter;
+        return host == null ? ControllerState.EMPTY : host.state();
     }
 
     boolean isRunning() {
-        VoterHost here = voter;
-        return here != null && !here.hasFailed();
+        VoterHost host = voter;
+        return host != null && !host.hasFailed();
     }
 
     Optional<ControllerState> appliedState() {
         return Optional.ofNullable(voter)
-                .filter(here -> !here.hasFailed() && !here.knowsNothing())
+                .filter(host -> !host.hasFailed() && !host.isEmpty())
                 .map(VoterHost::state);
     }
 
     void disconnected(NodeId peer) {
-        VoterHost here = voter;
-        if (here != null) {
-            here.disconnected(peer);
+        VoterHost host = voter;
+        if (host != null) {
+            host.disconnected(peer);
         }
     }
 
@@ -386,9 +413,9 @@ final class VoterSeat implements AutoCloseable {
     public void close() {
         executor.close();
         digests.close();
-        VoterHost here = voter;
-        if (here != null) {
-            here.close();
+        VoterHost host = voter;
+        if (host != null) {
+            host.close();
         }
     }
 }

@@ -8,9 +8,9 @@ import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.VoterSet;
-import io.waystation.controller.protocol.Message.Electorate;
-import io.waystation.controller.protocol.Message.Enrolled;
-import io.waystation.controller.protocol.Message.RollCall;
+import io.waystation.controller.protocol.Message.MembershipRequest;
+import io.waystation.controller.protocol.Message.MembershipResponse;
+import io.waystation.controller.protocol.Message.VoterSetUpdate;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftMembers;
 import io.waystation.spi.GroupName;
@@ -25,81 +25,82 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How the voter that leads gets to other voters: node a, in a consensus that does as it is told.
+ * Tests how the controller leader, node a, changes the voters. A fake Raft group applies every
+ * membership change immediately.
  */
-final class VoterChangesTest implements VoterPorts, Membership {
+final class VoterReconfigurationTest implements VoterPorts, Membership {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
     private static final RaftMember SELF = new RaftMember(A, 0);
     private static final long PAUSE_NS = 1_000_000_000;
 
-    private final List<Message> told = new ArrayList<>();
+    private final List<Message> sent = new ArrayList<>();
     private final List<ControllerCommand> proposed = new ArrayList<>();
     private RaftMembers members = new RaftMembers(Set.of(SELF), Set.of());
     private Set<NodeId> upToDate = Set.of(A);
     private long nowNs;
-    private final VoterChanges changes =
-            new VoterChanges(SELF, LeaseTimes.DEFAULT, this, new VoterSet(4, Map.of(A, 0)));
+    private final VoterReconfiguration reconfiguration =
+            new VoterReconfiguration(SELF, LeaseTimes.DEFAULT, this, new VoterSet(4, Map.of(A, 0)));
 
     @Test
-    void aNodeLearnsAndGetsAVoteBeforeItsPromisesCount() {
-        passes(B, A);
-        assertTrue(told.contains(new RollCall(true)), "b is called");
-        changes.hear(A, new Enrolled(0, 4, true));
-        changes.hear(B, new Enrolled(7, 0, false));
-        passes(B, A);
+    void newNodeBecomesLearnerAndRaftVoterBeforeJoiningVoterSet() {
+        tick(B, A);
+        assertTrue(sent.contains(new MembershipRequest(true)), "b receives a membership request");
+        reconfiguration.onMembershipResponse(A, new MembershipResponse(0, 4, true));
+        reconfiguration.onMembershipResponse(B, new MembershipResponse(7, 0, false));
+        tick(B, A);
         RaftMember b = new RaftMember(B, 7);
         assertEquals(new RaftMembers(Set.of(SELF), Set.of(b)), members);
-        passes(B, A);
-        assertEquals(Set.of(b), members.learners(), "it lacks something still");
+        tick(B, A);
+        assertEquals(Set.of(b), members.learners(), "b has not caught up");
         upToDate = Set.of(A, B);
-        passes(B, A);
+        tick(B, A);
         assertEquals(Set.of(SELF, b), members.voters());
         assertEquals(List.of(), proposed);
-        passes(B, A);
+        tick(B, A);
         assertEquals(List.of(new ChangeVoters(4, Map.of(A, 0, B, 7))), proposed);
     }
 
     @Test
-    void theNextStepWaitsUntilNoLeaseCountsByAnEarlierSet() {
+    void nextStepWaitsUntilLeasesOfEarlierSetExpire() {
         RaftMember b = new RaftMember(B, 7);
         members = new RaftMembers(Set.of(SELF, b), Set.of());
         upToDate = Set.of(A, B, C);
-        changes.applied(new VoterSet(5, Map.of(A, 0, B, 7)));
-        changes.hear(A, new Enrolled(0, 5, true));
-        changes.hear(C, new Enrolled(8, 0, false));
-        for (Enrolled tooLittle :
+        reconfiguration.applied(new VoterSet(5, Map.of(A, 0, B, 7)));
+        reconfiguration.onMembershipResponse(A, new MembershipResponse(0, 5, true));
+        reconfiguration.onMembershipResponse(C, new MembershipResponse(8, 0, false));
+        for (MembershipResponse insufficient :
                 List.of(
-                        new Enrolled(7, 4, true),
-                        new Enrolled(7, 5, false),
-                        new Enrolled(9, 5, true))) {
-            changes.hear(B, tooLittle);
-            passes(A, B, C);
-            assertEquals(Set.of(), members.learners(), tooLittle::toString);
+                        new MembershipResponse(7, 4, true),
+                        new MembershipResponse(7, 5, false),
+                        new MembershipResponse(9, 5, true))) {
+            reconfiguration.onMembershipResponse(B, insufficient);
+            tick(A, B, C);
+            assertEquals(Set.of(), members.learners(), insufficient::toString);
         }
-        changes.hear(B, new Enrolled(7, 5, true));
-        passes(A, B, C);
+        reconfiguration.onMembershipResponse(B, new MembershipResponse(7, 5, true));
+        tick(A, B, C);
         assertEquals(Set.of(new RaftMember(C, 8)), members.learners());
     }
 
     @Test
-    void aVoterPromisesNothingAsAnotherMemberOrByAnOlderSet() {
+    void promisesNothingAsReplacedMemberOrForOutdatedVoterSet() {
         VoterSet now = new VoterSet(5, Map.of(A, 0));
-        changes.applied(now);
-        assertTrue(changes.mayPromise(B, 5));
-        assertTrue(changes.mayPromise(B, 6), "one that it does not know yet");
-        assertEquals(List.of(), told);
-        assertFalse(changes.mayPromise(B, 4));
-        assertEquals(List.of(new Electorate(now)), told);
-        changes.applied(new VoterSet(6, Map.of(A, 1)));
-        assertFalse(changes.mayPromise(B, 6));
+        reconfiguration.applied(now);
+        assertTrue(reconfiguration.mayPromise(B, 5));
+        assertTrue(reconfiguration.mayPromise(B, 6), "a newer voter set");
+        assertEquals(List.of(), sent);
+        assertFalse(reconfiguration.mayPromise(B, 4));
+        assertEquals(List.of(new VoterSetUpdate(now)), sent);
+        reconfiguration.applied(new VoterSet(6, Map.of(A, 1)));
+        assertFalse(reconfiguration.mayPromise(B, 6));
     }
 
-    /** Some time, in which these are wanted. */
-    private void passes(NodeId... wanted) {
+    /** Advances the clock and runs one tick with the given desired voters. */
+    private void tick(NodeId... desired) {
         nowNs += PAUSE_NS;
-        changes.tick(List.of(wanted));
+        reconfiguration.tick(List.of(desired));
     }
 
     @Override
@@ -129,7 +130,7 @@ final class VoterChangesTest implements VoterPorts, Membership {
 
     @Override
     public void send(NodeId to, Message message) {
-        told.add(message);
+        sent.add(message);
     }
 
     @Override
@@ -144,7 +145,7 @@ final class VoterChangesTest implements VoterPorts, Membership {
 
     @Override
     public void keepAgreed(Map<GroupName, Long> agreed) {
-        throw new AssertionError("nobody is asked");
+        throw new AssertionError("no agreement is expected");
     }
 
     @Override

@@ -51,21 +51,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Three nodes of a cluster in this process, each with a replica of one group, and voters: real
- * Raft, databases and connections.
+ * An in-process cluster of three nodes, each with a replica of one group. The voters use real Raft,
+ * databases and connections.
  */
-final class NodesOfCluster implements AutoCloseable {
+final class TestCluster implements AutoCloseable {
     static final GroupName GROUP = new GroupName("g1");
     static final List<NodeId> IDS = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
 
-    /** For tests in which a master dies: however slow the machine is, another takes over. */
+    /**
+     * Lease times for tests in which a master dies. They are short enough for a failover even on a
+     * slow machine.
+     */
     static final LeaseTimes SHORT = LeaseTimes.ofMs(3_000, 300, 100);
 
-    /** For all others: a machine that stands still for a while costs nobody its office. */
+    /**
+     * Lease times for tests without a failover. They are so long that a stalled machine cannot
+     * cause an election.
+     */
     static final LeaseTimes LONG = LeaseTimes.ofMs(600_000, 300, 100);
 
-    /** Only against waiting for ever. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(180);
+    /** A generous timeout that only prevents a test from hanging. */
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(180);
 
     private static final RaftTimes RAFT = new RaftTimes(2_000, 400, 600, 0);
     private static final Map<String, Object> SMALL_STORE =
@@ -76,33 +82,39 @@ final class NodesOfCluster implements AutoCloseable {
                     "store.tail.bytes", "4194304",
                     "store.segment.bytes", "1048576");
 
-    /** Below the ephemeral ports, so that a concurrent test cannot get a stopped node's port. */
+    /**
+     * The start of a port range below the ephemeral ports, so that a concurrent test cannot get a
+     * stopped node's port.
+     */
     private static final int FIRST_PORT = 12_000;
 
     private static final int PORTS = 8_000;
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
-    private final Path folder;
+    private final Path directory;
     private final LeaseTimes leases;
     private final List<NodeId> ids;
-    private final List<NodeId> founders;
+    private final List<NodeId> initialVoters;
     private final Map<NodeId, Integer> ports = new TreeMap<>();
     private final Map<NodeId, Running> running = new TreeMap<>();
 
     private record Running(TcpTransport transport, ControllerNode node, TestReplica replica) {}
 
     /**
-     * @param ids of the nodes, in ascending order; concurrent tests need different ones, because
-     *     SOFAJRaft allows one member of a name in a process
-     * @param founders with whom the controller begins
+     * Starts all nodes.
+     *
+     * @param ids the node ids in ascending order; concurrent tests need different ids, because
+     *     SOFAJRaft allows only one member with a given name per process
+     * @param initialVoters the controller's initial voters
      */
-    NodesOfCluster(Path folder, LeaseTimes leases, List<NodeId> ids, List<NodeId> founders) {
+    TestCluster(Path directory, LeaseTimes leases, List<NodeId> ids, List<NodeId> initialVoters) {
         this.ids = ids;
-        this.folder = folder;
+        this.directory = directory;
         this.leases = leases;
-        this.founders = founders;
-        // A node calls those with greater ids: their ports must be known.
+        this.initialVoters = initialVoters;
+        // Start in reverse order, because a node connects to the nodes with greater ids and needs
+        // their ports.
         ids.reversed().forEach(this::start);
     }
 
@@ -118,7 +130,7 @@ final class NodesOfCluster implements AutoCloseable {
                 new ControllerNode(
                         new ControllerOptions(
                                 id,
-                                new VoterOptions(founders, leases, Map.of(GROUP, ids)),
+                                new VoterOptions(initialVoters, leases, Map.of(GROUP, ids)),
                                 data(id).resolve("controller")),
                         transport,
                         new SofaRaftGroups(transport, stores()),
@@ -133,14 +145,17 @@ final class NodesOfCluster implements AutoCloseable {
             int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS;
             try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return port;
-            } catch (IOException taken) {
-                // Another process has it.
+            } catch (IOException inUse) {
+                // The port is in use, so try the next one.
             }
         }
         throw new AssertionError("no free port");
     }
 
-    /** A port that it had before may be a stranger's for a moment. */
+    /**
+     * Starts a node's transport. It retries, because another process may briefly hold the node's
+     * previous port.
+     */
     private TcpTransport listen(NodeId id, String[] entries) {
         InetSocketAddress address =
                 new InetSocketAddress(
@@ -153,7 +168,7 @@ final class NodesOfCluster implements AutoCloseable {
                         started.set(
                                 TcpTransport.start(id, entries, address, "known to every node"));
                         return true;
-                    } catch (WaystationException taken) {
+                    } catch (WaystationException inUse) {
                         return false;
                     }
                 },
@@ -162,7 +177,7 @@ final class NodesOfCluster implements AutoCloseable {
     }
 
     Path data(NodeId id) {
-        return folder.resolve(id.value());
+        return directory.resolve(id.value());
     }
 
     static LmdbGroupStoreProvider stores() {
@@ -176,7 +191,7 @@ final class NodesOfCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns what a running node's own voter has applied. */
+    /** Returns the state that a running node's own voter has applied. */
     ControllerState applied(NodeId id) {
         return Objects.requireNonNull(running.get(id))
                 .node()
@@ -192,29 +207,29 @@ final class NodesOfCluster implements AutoCloseable {
         replica(id).join();
     }
 
-    /** The node is gone from one moment to the next, as the others see it. */
+    /** Stops a node abruptly: its connections close first, so the other nodes see a crash. */
     void kill(NodeId id) {
-        Running gone = Objects.requireNonNull(running.remove(id));
-        gone.transport().close();
-        gone.node().close();
+        Running stopped = Objects.requireNonNull(running.remove(id));
+        stopped.transport().close();
+        stopped.node().close();
     }
 
-    /** Takes the disk of a node that does not run. */
+    /** Deletes all data of a stopped node. */
     void wipe(NodeId id) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(id.value()))) {
+        try (Stream<Path> files = Files.walk(directory.resolve(id.value()))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         }
     }
 
-    /** Has these vote, and waits until they do. */
-    VoterSet vote(NodeId... wanted) {
-        String names = Stream.of(wanted).map(NodeId::value).collect(Collectors.joining("+"));
+    /** Configures the given nodes as voters, and waits until the change is complete. */
+    VoterSet setVoters(NodeId... desired) {
+        String names = Stream.of(desired).map(NodeId::value).collect(Collectors.joining("+"));
         long revision = view().state().configuration().revision();
         Outcome unused = change(revision, "a", Map.of(Configuration.VOTERS, Optional.of(names)));
         await(
-                () -> view().state().voters().nodes().equals(Set.of(wanted)),
+                () -> view().state().voters().nodes().equals(Set.of(desired)),
                 () -> names + " vote: " + view().state().voters());
         return view().state().voters();
     }
@@ -227,9 +242,9 @@ final class NodesOfCluster implements AutoCloseable {
         return Objects.requireNonNull(running.get(id)).replica();
     }
 
-    /** What the voter that leads knows, asked at any node that runs. */
+    /** Returns the controller leader's view, requested through any running node. */
     ControllerView view() {
-        return answer(() -> admin().view());
+        return callWithRetry(() -> admin().view());
     }
 
     GroupRecord group() {
@@ -237,43 +252,49 @@ final class NodesOfCluster implements AutoCloseable {
     }
 
     GroupRecord handOver(NodeId candidate) {
-        return answer(() -> admin().handOver(GROUP, candidate));
+        return callWithRetry(() -> admin().handOver(GROUP, candidate));
     }
 
-    /** Once, whatever comes of it. */
+    /** Attempts a hand-over once, without retrying. */
     GroupRecord tryToHandOver(NodeId candidate) {
         return get(admin().handOver(GROUP, candidate));
     }
 
-    /** Hands over until that one is master: a machine that stands still can cost it its office. */
-    void lead(NodeId wanted) {
+    /**
+     * Repeats the hand-over until the given node is master, because a stalled machine can cause
+     * another election.
+     */
+    void makeMaster(NodeId desired) {
         await(
                 () -> {
-                    if (!wanted.equals(masterOf(3))) {
-                        GroupRecord unused = handOver(wanted);
+                    if (!desired.equals(awaitMaster(3))) {
+                        GroupRecord unused = handOver(desired);
                     }
-                    return wanted.equals(masterOf(3));
+                    return desired.equals(awaitMaster(3));
                 },
-                () -> wanted + " is master: " + replicas());
+                () -> desired + " is master: " + replicas());
     }
 
-    Outcome change(long seenRevision, String author, Map<String, Optional<String>> changes) {
-        return answer(() -> document().change(seenRevision, author, changes));
+    Outcome change(long expectedRevision, String author, Map<String, Optional<String>> changes) {
+        return callWithRetry(() -> document().change(expectedRevision, author, changes));
     }
 
-    Outcome rollBack(long seenRevision, String author, long toRevision) {
-        return answer(() -> document().rollBack(seenRevision, author, toRevision));
+    Outcome rollBack(long expectedRevision, String author, long toRevision) {
+        return callWithRetry(() -> document().rollBack(expectedRevision, author, toRevision));
     }
 
-    /** Again while others come first, or no voter leads. */
-    void share(String key, String text) {
+    /**
+     * Stores a key-value entry, retrying after a concurrent change or while the controller has no
+     * leader.
+     */
+    void putKeyValue(String key, String text) {
         KeyValueStore store = running.values().iterator().next().node().mastership().keyValues();
         Supplier<CompletionStage<Boolean>> change =
                 () ->
                         store.read()
                                 .thenCompose(
                                         seen -> store.change(seen.revision(), Map.of(key, text)));
-        await(() -> answer(change), () -> key + " is stored");
+        await(() -> callWithRetry(change), () -> key + " is stored");
     }
 
     private ConfigurationDocument document() {
@@ -284,12 +305,15 @@ final class NodesOfCluster implements AutoCloseable {
         return running.values().iterator().next().node().mastership().admin();
     }
 
-    /** Asks again while no voter leads; a change may have been carried out all the same. */
-    private static <T> T answer(Supplier<CompletionStage<T>> question) {
-        long untilNs = System.nanoTime() + PATIENCE_NS;
+    /**
+     * Runs a request, retrying while the controller has no leader. A failed attempt may still have
+     * been applied.
+     */
+    private static <T> T callWithRetry(Supplier<CompletionStage<T>> request) {
+        long untilNs = System.nanoTime() + TIMEOUT_NS;
         while (true) {
             try {
-                return get(question.get());
+                return get(request.get());
             } catch (WaystationException e) {
                 if (e.category() != Category.RETRY || System.nanoTime() - untilNs > 0) {
                     throw e;
@@ -298,9 +322,9 @@ final class NodesOfCluster implements AutoCloseable {
         }
     }
 
-    private static <T> T get(CompletionStage<T> asked) {
+    private static <T> T get(CompletionStage<T> stage) {
         try {
-            return asked.toCompletableFuture().get(PATIENCE_NS, TimeUnit.NANOSECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT_NS, TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof WaystationException failure) {
                 throw failure;
@@ -312,14 +336,15 @@ final class NodesOfCluster implements AutoCloseable {
     }
 
     /**
-     * The node whose replica is master by its own knowledge, holds its lease, and has all in sync;
-     * the voter that leads, which orders hand-overs, knows the same.
+     * Waits for a master that holds its lease and has at least the given number of in-sync
+     * replicas, and returns its node. Also waits until the controller leader, which initiates
+     * hand-overs, has the same decision.
      */
-    NodeId masterOf(int inSync) {
+    NodeId awaitMaster(int inSync) {
         AtomicReference<@Nullable NodeId> master = new AtomicReference<>();
         await(
                 () -> {
-                    TestReplica replica = masterNow(inSync);
+                    TestReplica replica = currentMaster(inSync);
                     master.set(replica == null ? null : replica.node());
                     return replica != null && group().decision().equals(replica.latest());
                 },
@@ -327,7 +352,7 @@ final class NodesOfCluster implements AutoCloseable {
         return Objects.requireNonNull(master.get());
     }
 
-    private @Nullable TestReplica masterNow(int inSync) {
+    private @Nullable TestReplica currentMaster(int inSync) {
         return running.values().stream()
                 .map(Running::replica)
                 .filter(replica -> replica.isMaster() && replica.inSync() >= inSync)
@@ -340,11 +365,11 @@ final class NodesOfCluster implements AutoCloseable {
         return running.values().stream().map(Running::replica).toList().toString();
     }
 
-    static void await(BooleanSupplier condition, Supplier<String> what) {
+    static void await(BooleanSupplier condition, Supplier<String> description) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > PATIENCE_NS) {
-                throw new AssertionError("in vain: " + what.get());
+            if (System.nanoTime() - startNs > TIMEOUT_NS) {
+                throw new AssertionError("Timed out waiting for: " + description.get());
             }
             LockSupport.parkNanos(2_000_000);
         }

@@ -16,8 +16,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** A voter that leads alone: what it proposes is carried out at once, and time stands still. */
-final class LoneVoter implements VoterPorts, Membership {
+/**
+ * A single voter that is always the leader. Its proposals are applied immediately, and its clocks
+ * do not advance.
+ */
+final class SingleVoter implements VoterPorts, Membership {
     private final NodeId node;
     private final Voter voter;
     private final List<Sent> sent = new ArrayList<>();
@@ -26,9 +29,11 @@ final class LoneVoter implements VoterPorts, Membership {
     record Sent(NodeId to, Message message) {}
 
     /**
-     * @param members of the group that it begins; the first is where it stands
+     * Creates a voter that seeds one group.
+     *
+     * @param members the group's initial members; the voter runs on the first
      */
-    LoneVoter(GroupName group, List<NodeId> members) {
+    SingleVoter(GroupName group, List<NodeId> members) {
         node = members.getFirst();
         voter =
                 new Voter(
@@ -47,15 +52,15 @@ final class LoneVoter implements VoterPorts, Membership {
         return state;
     }
 
-    /** What it sends when it hears a message. */
-    List<Sent> hears(NodeId from, Message.ToVoter message) {
+    /** Delivers a message to the voter, and returns the messages that it sends in response. */
+    List<Sent> receive(NodeId from, Message.ToVoter message) {
         sent.clear();
         voter.receive(from, message);
         return List.copyOf(sent);
     }
 
-    /** What it sends by itself. */
-    List<Sent> ticks() {
+    /** Runs one tick of the voter, and returns the messages that it sends. */
+    List<Sent> tick() {
         sent.clear();
         voter.tick();
         return List.copyOf(sent);
@@ -79,7 +84,7 @@ final class LoneVoter implements VoterPorts, Membership {
 
     @Override
     public void keepAgreed(Map<GroupName, Long> agreed) {
-        // Nobody is asked.
+        // These tests request no agreements, so there is nothing to store.
     }
 
     @Override

@@ -21,22 +21,22 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 import java.util.Set;
 
-/** What the leader of the voters does, step by step. */
-class ElectionWatchTest {
+/** Tests the controller leader's steps towards an election. */
+class ElectionPlannerTest {
     private static final NodeId V1 = new NodeId("v1");
     private static final NodeId V2 = new NodeId("v2");
 
     private final GroupFixture group = GroupFixture.running();
-    private final ElectionWatch watch = new ElectionWatch(3);
+    private final ElectionWatch planner = new ElectionWatch(3);
 
     @Test
-    void leavesAHealthyMasterAlone() {
+    void waitsWhileMasterIsHealthy() {
         assertEquals(new Wait(), next(Set.of(), Set.of(), Map.of(A, end(1), B, end(9))));
         assertEquals(new Wait(), next(Set.of(V1), Set.of(), Map.of(B, end(9))));
     }
 
     @Test
-    void asksForAgreementWhenAMajorityHasRunOut() {
+    void requestsAgreementWhenMajorityOfPromisesExpired() {
         assertEquals(
                 new AskToAgree(group.group().version()),
                 next(Set.of(V1, V2), Set.of(), Map.of(B, end(9))));
@@ -44,28 +44,31 @@ class ElectionWatchTest {
 
     @Test
     void electsTheLongestReachableLogOfTheSetWhenAMajorityAgrees() {
-        group.alter(A, Set.of(A, B));
+        group.alterInSync(A, Set.of(A, B));
         Map<NodeId, LogEnd> ends = Map.of(B, end(5), C, end(9));
         assertEquals(elect(B, ends), next(Set.of(), Set.of(V1, V2), ends));
         assertEquals(new Wait(), next(Set.of(), Set.of(V1, V2), Map.of(C, end(9))));
     }
 
     @Test
-    void prefersTheFirstMemberOfEqualOnes() {
+    void prefersFirstMemberAmongEqualLogs() {
         Map<NodeId, LogEnd> ends = Map.of(C, end(5), B, end(5));
         assertEquals(elect(B, ends), next(Set.of(), Set.of(V1, V2), ends));
     }
 
     @Test
-    void confirmsAMasterAnewThatIsBack() {
+    void reaffirmsMasterThatReturns() {
         assertEquals(
                 new Submit(new GroupCommand.Reaffirm(GROUP, group.group().version())),
                 next(Set.of(), Set.of(V1), Map.of(A, end(1))));
     }
 
-    /** It may not have: a late report of an earlier life hides the one that has a lease. */
+    /**
+     * The master may not have restarted: a delayed registration of an earlier incarnation displaces
+     * the one that holds a lease.
+     */
     @Test
-    void needsAgreementAlsoWhenTheMasterSeemsToHaveStartedAnew() {
+    void needsAgreementEvenIfMasterAppearsRestarted() {
         group.start(A);
         Map<NodeId, LogEnd> ends = Map.of(A, end(7), B, end(5));
         assertEquals(new Wait(), next(Set.of(V1), Set.of(), ends));
@@ -74,8 +77,8 @@ class ElectionWatchTest {
     }
 
     @Test
-    void electsOneThatMayLackSomethingOnlyForWantOfAWholeOne() {
-        group.alter(A, Set.of(A, B));
+    void electsUncleanlyOnlyWithoutInSyncReplica() {
+        group.alterInSync(A, Set.of(A, B));
         group.apply(new GroupCommand.PermitUnclean(GROUP, group.group().version(), C));
         Map<NodeId, LogEnd> both = Map.of(B, end(5), C, end(9));
         assertEquals(unclean(B, both), next(Set.of(), Set.of(V1, V2), both));
@@ -84,42 +87,42 @@ class ElectionWatchTest {
     }
 
     @Test
-    void aDrainedNodeStandsInWhileNobodyElseCanBeReached() {
+    void fallsBackToDrainedNodeIfNoOtherIsReachable() {
         group.drain(B);
-        group.alter(A, Set.of(A, B));
-        Map<NodeId, LogEnd> alone = Map.of(B, end(5), C, end(5));
-        GroupCommand standIn =
-                new GroupCommand.Elect(GROUP, group.group().version(), B, alone, false);
-        assertEquals(new SubmitLater(standIn), next(Set.of(), Set.of(V1, V2), alone));
+        group.alterInSync(A, Set.of(A, B));
+        Map<NodeId, LogEnd> withoutA = Map.of(B, end(5), C, end(5));
+        GroupCommand fallback =
+                new GroupCommand.Elect(GROUP, group.group().version(), B, withoutA, false);
+        assertEquals(new SubmitLater(fallback), next(Set.of(), Set.of(V1, V2), withoutA));
         Map<NodeId, LogEnd> both = Map.of(A, end(1), B, end(5));
         assertEquals(elect(A, both), next(Set.of(), Set.of(V1, V2), both));
         assertEquals(Verdict.NOT_ELECTABLE, group.elect(B));
-        assertEquals(Verdict.CONFIRMED, group.apply(standIn));
+        assertEquals(Verdict.CONFIRMED, group.apply(fallback));
         assertEquals(B, group.group().master());
     }
 
     @Test
-    void adoptsByTheLongestLogWhenAllCanBeReached() {
+    void adoptsLongestLogOnceAllAreReachable() {
         GroupFixture adopted = new GroupFixture();
         adopted.start(A);
         adopted.start(B);
         Map<NodeId, LogEnd> some = Map.of(A, end(1), B, end(2));
-        assertEquals(new Wait(), watch.next(adopted.group(), heard(some)));
+        assertEquals(new Wait(), planner.next(adopted.group(), observation(some)));
         adopted.start(C);
-        assertEquals(new Wait(), watch.next(adopted.group(), heard(some)));
+        assertEquals(new Wait(), planner.next(adopted.group(), observation(some)));
         Map<NodeId, LogEnd> all = Map.of(A, end(1), B, end(2), C, end(0));
         assertEquals(
                 new Submit(new GroupCommand.Elect(GROUP, adopted.group().version(), B, all, false)),
-                watch.next(adopted.group(), heard(all)));
+                planner.next(adopted.group(), observation(all)));
     }
 
-    private static Heard heard(Map<NodeId, LogEnd> ends) {
+    private static Heard observation(Map<NodeId, LogEnd> ends) {
         return new Heard(Set.of(), Set.of(), ends);
     }
 
     private ElectionWatch.Step next(
-            Set<NodeId> runOut, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {
-        return watch.next(group.group(), new Heard(runOut, agreed, ends));
+            Set<NodeId> expired, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {
+        return planner.next(group.group(), new Heard(expired, agreed, ends));
     }
 
     private Submit elect(NodeId candidate, Map<NodeId, LogEnd> ends) {

@@ -14,13 +14,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lets a controller leader catch up with running replicas that know later decisions than it does,
- * as after the only voter has returned with an older disk. They ignore it until its version passes
- * theirs, and its term must pass theirs first. Not thread-safe.
+ * Lets a controller leader catch up with running replicas that have later decisions than it does,
+ * as after the only voter has returned with an older disk. The replicas ignore the controller until
+ * its group version exceeds theirs, and its term must exceed theirs first. Not thread-safe.
  */
-final class ForgottenDecisions {
-    /** A replica can learn a decision from another voter just before the leader applies it. */
-    private static final long CERTAIN_NS = 1_000_000_000;
+final class RollbackDetector {
+    /**
+     * How long a replica must stay ahead before the leader acts. A replica can receive a decision
+     * from another voter just before the leader applies it.
+     */
+    private static final long GRACE_PERIOD_NS = 1_000_000_000;
 
     private final Map<GroupName, Long> behindSinceNs = new HashMap<>();
     private final Set<GroupName> staleTerms = new HashSet<>();
@@ -32,7 +35,7 @@ final class ForgottenDecisions {
             behindSinceNs.remove(group.group());
             return null;
         }
-        if (nowNs - behindSinceNs.computeIfAbsent(group.group(), key -> nowNs) < CERTAIN_NS) {
+        if (nowNs - behindSinceNs.computeIfAbsent(group.group(), key -> nowNs) < GRACE_PERIOD_NS) {
             return null;
         }
         if (replicas.stream().anyMatch(replica -> hasLaterTerm(group, replica))) {
@@ -42,7 +45,10 @@ final class ForgottenDecisions {
         return new Reaffirm(group.group(), group.version());
     }
 
-    /** Whether the master's lease must expire, so that an election passes the replicas' terms. */
+    /**
+     * Returns whether the master's lease must be left to expire, so that an election moves the term
+     * past the replicas' terms.
+     */
     boolean needsElection(GroupName group) {
         return staleTerms.contains(group);
     }

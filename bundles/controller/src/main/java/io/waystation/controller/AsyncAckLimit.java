@@ -1,0 +1,46 @@
+package io.waystation.controller;
+
+/**
+ * Computes the log position up to which a master requests to acknowledge unreplicated writes. The
+ * limit stays just far enough ahead that the master need not wait, because everything below it may
+ * be lost with the master. One instance serves one term. Not thread-safe.
+ */
+public final class AsyncAckLimit {
+    /**
+     * The only strategy that acknowledges writes before they are replicated, and so needs a limit.
+     */
+    private static final String ASYNC = "async";
+
+    private static final long BYTES_MIN = 1 << 20;
+
+    /**
+     * The distance of the limit from the log end, as a multiple of the bytes written since the last
+     * heartbeat.
+     */
+    private static final int LOOKAHEAD_FACTOR = 8;
+
+    private long lastEnd;
+    private long requestedLimit;
+
+    /**
+     * Returns the limit to request in the next heartbeat. The limit never decreases.
+     *
+     * @param strategy the master's current replication strategy
+     * @param end the end position of the master's log
+     */
+    public long nextLimit(String strategy, long end) {
+        long ahead = Math.max(BYTES_MIN, LOOKAHEAD_FACTOR * (end - lastEnd));
+        requestedLimit =
+                Math.max(requestedLimit, strategy.equals(ASYNC) ? end + ahead : Long.MAX_VALUE);
+        lastEnd = end;
+        return requestedLimit;
+    }
+
+    /**
+     * Returns whether the log end is so close to the limit that the master should request a higher
+     * one.
+     */
+    public static boolean isNearLimit(long limit, long end) {
+        return limit - end < BYTES_MIN / 2;
+    }
+}

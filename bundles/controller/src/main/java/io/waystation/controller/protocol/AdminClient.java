@@ -1,0 +1,294 @@
+package io.waystation.controller.protocol;
+
+import io.waystation.controller.ControllerView;
+import io.waystation.controller.Election;
+import io.waystation.controller.GroupCommand.PermitUnclean;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.LastReplicaReport;
+import io.waystation.controller.MastershipAdmin;
+import io.waystation.controller.NoteElection;
+import io.waystation.controller.VoterSet;
+import io.waystation.controller.protocol.Message.HandOverRequest;
+import io.waystation.controller.protocol.Message.Request;
+import io.waystation.controller.protocol.Message.StateRequest;
+import io.waystation.controller.protocol.Message.StateResponse;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.SerialExecutor;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Implements the administrative operations by sending requests to the voters and polling the
+ * controller's state.
+ */
+final class AdminClient implements MastershipAdmin {
+    private static final long RETRY_INTERVAL_NS = 200_000_000;
+    private static final int STATE_ATTEMPTS = 15;
+    private static final int HAND_OVER_ATTEMPTS = 20;
+    private static final int ELECTION_ATTEMPTS = 25;
+
+    private final Supplier<Set<NodeId>> voters;
+    private final NodePorts ports;
+    private final SerialExecutor executor;
+
+    // The following fields are confined to the executor.
+    private final Map<Long, PendingRequest> inFlight = new HashMap<>();
+    private long lastNumber;
+
+    /**
+     * A state request in flight.
+     *
+     * @param responses the responses received so far, by voter
+     * @param needsQuorum whether responses from a majority are required
+     */
+    private record PendingRequest(
+            CompletableFuture<ControllerView> result,
+            Map<NodeId, StateResponse> responses,
+            boolean needsQuorum) {}
+
+    /**
+     * Creates a client.
+     *
+     * @param voters supplies the current voters; called on the executor
+     */
+    AdminClient(Supplier<Set<NodeId>> voters, NodePorts ports, SerialExecutor executor) {
+        this.voters = voters;
+        this.ports = ports;
+        this.executor = executor;
+    }
+
+    @Override
+    public CompletionStage<ControllerView> view() {
+        return requestState(false);
+    }
+
+    @Override
+    public CompletionStage<ControllerView> wideView() {
+        return requestState(true);
+    }
+
+    private CompletionStage<ControllerView> requestState(boolean needsQuorum) {
+        CompletableFuture<ControllerView> result = new CompletableFuture<>();
+        post(
+                result,
+                () -> {
+                    long number = ++lastNumber;
+                    inFlight.put(number, new PendingRequest(result, new HashMap<>(), needsQuorum));
+                    sendStateRequest(number, STATE_ATTEMPTS);
+                });
+        return result;
+    }
+
+    private void sendStateRequest(long number, int attemptsLeft) {
+        PendingRequest request = inFlight.get(number);
+        if (request == null) {
+            return;
+        }
+        if (attemptsLeft == 0) {
+            inFlight.remove(number);
+            request.result.completeExceptionally(
+                    retriableError(
+                            "The controller has no leader. Start a majority of the voters; if they"
+                                    + " have lost their data, run 'waystation cluster recover' on a"
+                                    + " surviving voter"));
+            return;
+        }
+        voters.get().forEach(voter -> ports.send(voter, new StateRequest(number)));
+        executor.schedule(RETRY_INTERVAL_NS, () -> sendStateRequest(number, attemptsLeft - 1));
+    }
+
+    /**
+     * Handles a voter's state response. The request completes only with the leader's response,
+     * because a follower's state may be stale.
+     */
+    void onStateResponse(NodeId voter, StateResponse response) {
+        PendingRequest request = inFlight.get(response.number());
+        if (request == null) {
+            return;
+        }
+        request.responses.put(voter, response);
+        int majority = VoterSet.majority(voters.get().size());
+        boolean isEnough = !request.needsQuorum || request.responses.size() >= majority;
+        request.responses.entrySet().stream()
+                .filter(each -> isEnough && each.getKey().equals(each.getValue().leader()))
+                .findFirst()
+                .ifPresent(
+                        leaderResponse -> {
+                            inFlight.remove(response.number());
+                            request.result.complete(
+                                    view(
+                                            leaderResponse.getKey(),
+                                            leaderResponse.getValue(),
+                                            LastReplicaReport.ofMajority(
+                                                    request.responses.values().stream()
+                                                            .map(StateResponse::lastReports)
+                                                            .toList(),
+                                                    majority)));
+                        });
+    }
+
+    private static ControllerView view(
+            NodeId leader, StateResponse response, List<LastReplicaReport> lastReports) {
+        return new ControllerView(leader, response.state(), response.replicas(), lastReports);
+    }
+
+    @Override
+    public CompletionStage<GroupRecord> handOver(GroupName group, NodeId candidate) {
+        CompletableFuture<GroupRecord> result = new CompletableFuture<>();
+        view().whenComplete(
+                        (view, failure) -> {
+                            GroupRecord current = view == null ? null : view.state().group(group);
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (current == null || !current.isElectable(candidate)) {
+                                result.completeExceptionally(
+                                        new WaystationException(
+                                                Category.ERROR,
+                                                candidate + " is not in sync in group " + group));
+                            } else if (candidate.equals(current.master())) {
+                                result.complete(current);
+                            } else {
+                                sendHandOverRequest(current, candidate);
+                                awaitHandOver(current, candidate, HAND_OVER_ATTEMPTS, result);
+                            }
+                        });
+        return result;
+    }
+
+    @Override
+    public CompletionStage<GroupRecord> electUnclean(
+            GroupName group, long expectedVersion, NodeId candidate) {
+        CompletableFuture<GroupRecord> result = new CompletableFuture<>();
+        permit(new PermitUnclean(group, expectedVersion, candidate), ELECTION_ATTEMPTS, result);
+        return result;
+    }
+
+    /**
+     * Resends the permission for an unclean election until the group version changes or the
+     * attempts run out.
+     */
+    private void permit(
+            PermitUnclean permit, int attemptsLeft, CompletableFuture<GroupRecord> result) {
+        view().whenComplete(
+                        (view, failure) -> {
+                            GroupRecord current =
+                                    view == null ? null : view.state().group(permit.group());
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (current == null
+                                    || current.version() != permit.expectedVersion()) {
+                                completeElection(current, permit, result);
+                            } else if (attemptsLeft == 0) {
+                                result.completeExceptionally(
+                                        retriableError(
+                                                "No master was elected in group "
+                                                        + permit.group()));
+                            } else {
+                                voters.get()
+                                        .forEach(
+                                                voter ->
+                                                        ports.send(
+                                                                voter, new Request(permit, false)));
+                                executor.schedule(
+                                        RETRY_INTERVAL_NS,
+                                        () -> permit(permit, attemptsLeft - 1, result));
+                            }
+                        });
+    }
+
+    private static void completeElection(
+            @Nullable GroupRecord current,
+            PermitUnclean permit,
+            CompletableFuture<GroupRecord> result) {
+        if (current != null && permit.candidate().equals(current.master())) {
+            result.complete(current);
+        } else {
+            result.completeExceptionally(
+                    new WaystationException(
+                            Category.ERROR,
+                            "The state of group "
+                                    + permit.group()
+                                    + " has changed: preview the election again"));
+        }
+    }
+
+    @Override
+    public void orderHandOver(GroupName group, NodeId master, NodeId candidate) {
+        ports.send(master, new HandOverRequest(group, 0, candidate));
+    }
+
+    @Override
+    public void explain(GroupName group, Term term, Election.Cause cause) {
+        NoteElection note = new NoteElection(group, Election.causedBy(term, cause));
+        executor.execute(
+                () -> voters.get().forEach(voter -> ports.send(voter, new Request(note, false))));
+    }
+
+    /**
+     * Sends a hand-over request to the group's master. Without a master nothing is sent, because an
+     * election is already in progress.
+     */
+    private void sendHandOverRequest(GroupRecord group, NodeId candidate) {
+        NodeId master = group.master();
+        if (master != null) {
+            ports.send(master, new HandOverRequest(group.group(), group.version(), candidate));
+        }
+    }
+
+    /** Polls until the candidate is master, the group version changes or the attempts run out. */
+    private void awaitHandOver(
+            GroupRecord before,
+            NodeId candidate,
+            int attemptsLeft,
+            CompletableFuture<GroupRecord> result) {
+        view().whenComplete(
+                        (view, failure) -> {
+                            GroupRecord current =
+                                    view == null ? null : view.state().group(before.group());
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (current != null && candidate.equals(current.master())) {
+                                result.complete(current);
+                            } else if (attemptsLeft == 0
+                                    || current == null
+                                    || current.version() != before.version()) {
+                                result.completeExceptionally(
+                                        retriableError(
+                                                "Group "
+                                                        + before.group()
+                                                        + " was not handed over"));
+                            } else {
+                                executor.schedule(
+                                        RETRY_INTERVAL_NS,
+                                        () ->
+                                                awaitHandOver(
+                                                        before,
+                                                        candidate,
+                                                        attemptsLeft - 1,
+                                                        result));
+                            }
+                        });
+    }
+
+    private void post(CompletableFuture<?> result, Runnable task) {
+        if (!executor.execute(task)) {
+            result.completeExceptionally(retriableError("This node is stopping or overloaded"));
+        }
+    }
+
+    private static WaystationException retriableError(String message) {
+        return new WaystationException(Category.RETRY, message);
+    }
+}

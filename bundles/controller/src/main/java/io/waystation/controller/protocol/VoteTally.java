@@ -1,0 +1,97 @@
+package io.waystation.controller.protocol;
+
+import io.waystation.controller.ElectionWatch.Heard;
+import io.waystation.controller.protocol.Message.GroupVote;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.mastership.LogEnd;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The votes that the controller leader has collected for one version of a group, and the timers
+ * that pace its election. Not thread-safe.
+ */
+final class VoteTally {
+    private static final long NEVER_NS = Long.MIN_VALUE / 2;
+
+    private final long version;
+    private final Set<NodeId> expired = new TreeSet<>();
+    private final Set<NodeId> agreed = new TreeSet<>();
+    private long submittedNs = NEVER_NS;
+    private long requestedVersion;
+    private long requestedNs = NEVER_NS;
+    private long fallbackSinceNs = NEVER_NS;
+
+    VoteTally(long version) {
+        this.version = version;
+    }
+
+    long version() {
+        return version;
+    }
+
+    /**
+     * Records a voter's response. A lease promise can be renewed, but an agreement is never
+     * withdrawn.
+     */
+    void addVote(NodeId voter, GroupVote vote) {
+        if (vote.hasExpired()) {
+            expired.add(voter);
+        } else {
+            expired.remove(voter);
+        }
+        if (vote.hasAgreed()) {
+            agreed.add(voter);
+        }
+    }
+
+    /** Returns the number of voters that have agreed to an election. */
+    int agreedCount() {
+        return agreed.size();
+    }
+
+    boolean isAgreedByAny() {
+        return !agreed.isEmpty();
+    }
+
+    Heard observation(Map<NodeId, LogEnd> ends) {
+        return new Heard(expired, agreed, ends);
+    }
+
+    /**
+     * Returns whether the pause since the last proposal has elapsed, and if so starts a new pause.
+     */
+    boolean trySubmit(long nowNs, long pauseNs) {
+        boolean isAllowed = nowNs - submittedNs > pauseNs;
+        if (isAllowed) {
+            submittedNs = nowNs;
+        }
+        return isAllowed;
+    }
+
+    /**
+     * Returns whether only an undesirable candidate has been available for the given delay. The
+     * first call starts the timer.
+     */
+    boolean isFallbackDue(long nowNs, long delayNs) {
+        if (fallbackSinceNs == NEVER_NS) {
+            fallbackSinceNs = nowNs;
+        }
+        return nowNs - fallbackSinceNs >= delayNs;
+    }
+
+    /**
+     * Returns whether a vote request may be sent, and if so records it. An identical request is
+     * repeated only after the pause.
+     */
+    boolean tryRequestVotes(long versionToEnd, long nowNs, long pauseNs) {
+        boolean isAllowed = versionToEnd != requestedVersion || nowNs - requestedNs >= pauseNs;
+        if (isAllowed) {
+            requestedVersion = versionToEnd;
+            requestedNs = nowNs;
+        }
+        return isAllowed;
+    }
+}
