@@ -18,7 +18,10 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 final class CopyVerifier {
-    /** Less than half of the time for which peers wait for a snapshot. */
+    /**
+     * The maximum time that one request spends verifying. It is less than half of a peer's timeout
+     * for a snapshot.
+     */
     static final long ATTEMPT_NS = TimeUnit.MINUTES.toNanos(4);
 
     private final GroupStore store;
@@ -32,9 +35,13 @@ final class CopyVerifier {
         this.clockNs = clockNs;
     }
 
-    /** Returns if the store is intact; fails with {@code RETRY} if the pass needs more time. */
+    /**
+     * Verifies the store, and returns normally if it is intact. Fails with {@code RETRY} if the
+     * pass needs more time.
+     */
     synchronized void verify() {
-        // Peers repeat their requests, and each would read the whole store again.
+        // Fail fast on known damage, because peers retry and each retry would read the whole store
+        // again.
         StoreDamage known = store.damage().orElse(null);
         if (known != null) {
             throw new StoreDamagedException(Category.ERROR, known.problem());

@@ -2,7 +2,7 @@ package io.waystation.store.lmdb;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.store.lmdb.env.Failures;
+import io.waystation.store.lmdb.env.LmdbErrors;
 import io.waystation.store.lmdb.segment.FrameSource;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.StoredEnd;
@@ -18,70 +18,76 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Takes generations to LMDB in the background: to the segment first, then to the state, so that the
- * state is never ahead; then memory and journal are freed. What cannot be written is tried again
- * until it can.
+ * Writes generations to LMDB on a background thread, and then frees their memory and journal files.
+ * The segment is written before the state, so that the state is never ahead of the segments. A
+ * transient write failure is retried until the write succeeds.
  */
 final class Flusher implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Flusher.class);
     private static final long RETRY_MS = 1000;
 
-    private final Sources sources;
+    private final LogSources sources;
     private final Indexer indexer;
     private final StateEnvironment state;
     private final FrameSource frames;
-    private final Pacer pacer;
-    private final Upkeep upkeep;
+    private final WriteThrottle throttle;
+    private final SegmentMaintenance maintenance;
     private final long intervalMs;
 
-    /** Held while something is written: others stop the flusher by it. */
-    private final ReentrantLock writing = new ReentrantLock();
+    /** Held during each flush. Other threads acquire it to pause the flusher. */
+    private final ReentrantLock flushLock = new ReentrantLock();
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition wake = lock.newCondition();
+    private final Condition workAvailable = lock.newCondition();
     private boolean isGenerationReady;
     private boolean isStopped;
     private volatile boolean isDiskFull;
 
-    /** An environment could not be reopened, so not even closing may write. Guarded by writing. */
+    /**
+     * Set when an environment could not be reopened, so that not even the flush on close may write.
+     * Guarded by {@code flushLock}.
+     */
     private boolean isUnusable;
 
-    private volatile @Nullable WaystationException broken;
+    private volatile @Nullable WaystationException fatalError;
 
     Flusher(
-            Sources sources,
+            LogSources sources,
             Indexer indexer,
             StateEnvironment state,
             FrameSource frames,
-            Pacer pacer,
-            Upkeep upkeep,
+            WriteThrottle throttle,
+            SegmentMaintenance maintenance,
             long intervalMs) {
         this.sources = sources;
         this.indexer = indexer;
         this.state = state;
         this.frames = frames;
-        this.pacer = pacer;
-        this.upkeep = upkeep;
+        this.throttle = throttle;
+        this.maintenance = maintenance;
         this.intervalMs = intervalMs;
     }
 
-    /** A generation is ready. */
+    /** Signals that a full generation is ready to be flushed. */
     void wake() {
         lock.lock();
         try {
             isGenerationReady = true;
-            wake.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Makes {@link #run} return. What is in memory stays there: see {@link #flushAll}. */
+    /**
+     * Makes {@link #run} return without flushing the remaining generations; use {@link #flushAll}
+     * for those.
+     */
     void stop() {
         lock.lock();
         try {
             isStopped = true;
-            wake.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
@@ -89,25 +95,30 @@ final class Flusher implements Runnable {
 
     @Override
     public void run() {
-        boolean isBehind = false;
-        while (awaitWork(isBehind ? RETRY_MS : intervalMs, isBehind)) {
-            isBehind = !flushOldest(true);
-            while (!isBehind && indexer.generations().length > 1) {
-                isBehind = !flushOldest(false);
+        boolean hasFailed = false;
+        while (awaitWork(hasFailed ? RETRY_MS : intervalMs, hasFailed)) {
+            hasFailed = !flushOldest(true);
+            while (!hasFailed && indexer.generations().length > 1) {
+                hasFailed = !flushOldest(false);
             }
         }
     }
 
-    /** Waits for a full generation, but not longer than so; false when it is to end. */
-    private boolean awaitWork(long timeoutMs, boolean isBehind) {
+    /**
+     * Waits for a full generation or the timeout. After a failed flush, always waits for the
+     * timeout.
+     *
+     * @return false if the flusher must stop
+     */
+    private boolean awaitWork(long timeoutMs, boolean hasFailed) {
         lock.lock();
         try {
-            long left = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-            while (left > 0 && !isStopped && (isBehind || !isGenerationReady)) {
-                left = wake.awaitNanos(left);
+            long remainingNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            while (remainingNs > 0 && !isStopped && (hasFailed || !isGenerationReady)) {
+                remainingNs = workAvailable.awaitNanos(remainingNs);
             }
             isGenerationReady = false;
-            return !isStopped && broken == null;
+            return !isStopped && fatalError == null;
         } catch (InterruptedException notUsed) {
             Thread.currentThread().interrupt();
             return false;
@@ -117,9 +128,9 @@ final class Flusher implements Runnable {
     }
 
     /**
-     * Takes everything that was applied so far to LMDB.
+     * Writes all frames applied so far to LMDB.
      *
-     * @return whether that succeeded
+     * @return true if the flush succeeded
      */
     boolean flushAll() {
         long target = sources.progress().appliedIndex();
@@ -132,7 +143,7 @@ final class Flusher implements Runnable {
     }
 
     private boolean flushOldest(boolean evenIfNotFull) {
-        writing.lock();
+        flushLock.lock();
         try {
             if (isUnusable) {
                 return false;
@@ -147,47 +158,47 @@ final class Flusher implements Runnable {
             }
             return true;
         } catch (RuntimeException failed) {
-            if (Failures.isDamage(failed)) {
-                giveUp(
+            if (LmdbErrors.isDamage(failed)) {
+                failFatally(
                         sources.health()
                                 .damaged(
                                         "LMDB found damage while writing the "
                                                 + this
                                                 + ": "
                                                 + failed.getMessage()));
-            } else if (Failures.canBeTriedAgain(failed)) {
-                noteFailure(failed);
+            } else if (LmdbErrors.isRetriable(failed)) {
+                handleRetriableFailure(failed);
             } else {
-                giveUp(failed);
+                failFatally(failed);
             }
             return false;
         } finally {
-            writing.unlock();
+            flushLock.unlock();
         }
     }
 
-    private void giveUp(RuntimeException failed) {
+    private void failFatally(RuntimeException failed) {
         log.error("{} stopped after a fatal error", this, failed);
-        broken =
+        fatalError =
                 new WaystationException(
                         Category.FATAL, "The store can no longer be written", failed);
     }
 
-    private void noteFailure(RuntimeException failed) {
-        boolean isFull = Failures.isDiskFull(failed, upkeep.folder());
+    private void handleRetriableFailure(RuntimeException failed) {
+        boolean isFull = LmdbErrors.isDiskFull(failed, maintenance.directory());
         if (isFull && !isDiskFull) {
             log.warn("{}: no space left; appends continue while the journal has room", this);
         } else if (!isFull) {
             log.error("{}: write failed; will retry", this, failed);
         }
         isDiskFull = isFull;
-        if (Failures.mustReopen(failed)) {
+        if (LmdbErrors.mustReopen(failed)) {
             try {
                 sources.segments().reopen();
                 state.reopen();
             } catch (RuntimeException stillFailing) {
                 isUnusable = true;
-                giveUp(stillFailing);
+                failFatally(stillFailing);
             }
         }
     }
@@ -197,7 +208,8 @@ final class Flusher implements Runnable {
         sources.segments().write(generation.part(), frames);
         StoredEnd end = sources.segments().end();
         Segment[] segments = sources.segments().all();
-        // As of the generation: a frame that orders more may still be lost under flush async.
+        // Use the generation's trim position: with asynchronous flushing, a later frame that trims
+        // further may still be lost.
         long trimmed = generation.trimmedPosition();
         state.write(
                 new StateMeta(
@@ -207,17 +219,17 @@ final class Flusher implements Runnable {
                 generation.state(),
                 generation.runs(),
                 segments[segments.length - 1].row());
-        indexer.forgetOldest();
+        indexer.removeOldest();
         sources.tail().freeThrough(end.index());
         sources.journal().recycle(generation.lastIndex() + 1);
-        pacer.drained(generation.bytes(), System.nanoTime() - start);
-        sources.segments().dropBefore(trimmed, upkeep::delete);
-        upkeep.sealLater();
+        throttle.recordFlush(generation.bytes(), System.nanoTime() - start);
+        sources.segments().dropBefore(trimmed, maintenance::delete);
+        maintenance.sealLater();
     }
 
-    /** Keeps the flusher from writing until it is unlocked. */
-    ReentrantLock writing() {
-        return writing;
+    /** Returns the lock that, while held, keeps the flusher from writing. */
+    ReentrantLock flushLock() {
+        return flushLock;
     }
 
     boolean isDiskFull() {
@@ -225,10 +237,12 @@ final class Flusher implements Runnable {
     }
 
     /**
-     * @throws WaystationException ({@code FATAL}) when the flusher has given up
+     * Checks that the flusher is still working.
+     *
+     * @throws WaystationException ({@code FATAL}) if the flusher has stopped after a fatal error
      */
     void checkUsable() {
-        WaystationException cause = broken;
+        WaystationException cause = fatalError;
         if (cause != null) {
             throw new WaystationException(Category.FATAL, cause.getMessage() + "", cause);
         }
@@ -236,6 +250,6 @@ final class Flusher implements Runnable {
 
     @Override
     public String toString() {
-        return "store in " + upkeep.folder();
+        return "store in " + maintenance.directory();
     }
 }

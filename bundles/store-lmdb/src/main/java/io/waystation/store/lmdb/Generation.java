@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What consecutive applied frames have made: goes to LMDB as a whole. The applying thread adds;
- * constant once the next generation was begun, but for readers, who see its keys all the time.
+ * The index entries and state changes of a range of consecutive applied frames, which are flushed
+ * to LMDB as a unit. Only the applying thread adds to a generation, and it is immutable once the
+ * next generation has started. Other threads may read its keys at any time.
  */
 final class Generation {
     private static final int MESSAGE_BYTES = 24;
@@ -38,7 +39,7 @@ final class Generation {
         return number;
     }
 
-    /** Where the log stood when it was begun. */
+    /** Returns the applied position at which this generation started. */
     long startPosition() {
         return startPosition;
     }
@@ -47,7 +48,7 @@ final class Generation {
         return endPosition;
     }
 
-    /** What had been ordered to go when its last frame was applied. */
+    /** Returns the trim position as of this generation's last frame. */
     long trimmedPosition() {
         return trimmedPosition;
     }
@@ -76,7 +77,7 @@ final class Generation {
         return keys;
     }
 
-    /** About what it takes in memory and will take in LMDB. */
+    /** Returns the approximate size of this generation, both in memory and in LMDB. */
     long bytes() {
         return recordBytes + indexBytes + state.bytes();
     }
@@ -86,7 +87,9 @@ final class Generation {
     }
 
     /**
-     * @param length of its record, 0 without one
+     * Accounts for an applied frame.
+     *
+     * @param length the length of the frame's record, or 0 if it has none
      */
     void addFrame(long index, long end, int length, int messages, long trimmed) {
         if (firstIndex < 0) {

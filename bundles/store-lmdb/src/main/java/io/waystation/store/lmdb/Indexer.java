@@ -5,9 +5,9 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.StateChanges;
-import io.waystation.store.lmdb.index.Holes;
 import io.waystation.store.lmdb.index.KeyList;
-import io.waystation.store.lmdb.index.Progress;
+import io.waystation.store.lmdb.index.LogGaps;
+import io.waystation.store.lmdb.index.StoreProgress;
 import io.waystation.store.lmdb.state.LmdbStateTable;
 
 import org.jspecify.annotations.Nullable;
@@ -16,51 +16,56 @@ import java.util.Arrays;
 import java.util.function.LongFunction;
 
 /**
- * Takes applied frames into memory: the index of queues and keys, and the state, in generations
- * that go to LMDB one by one. Applying is for one thread; generations are begun and forgotten by
- * the flushing thread; any thread reads them.
+ * Applies frames to the in-memory queue index, key index and state, grouped into generations that
+ * are flushed to LMDB in order. One thread applies frames, the flusher thread freezes and removes
+ * generations, and any thread may read them.
  */
 final class Indexer {
-    private final Progress progress;
-    private final Holes holes;
+    private final StoreProgress progress;
+    private final LogGaps gaps;
     private final LmdbStateTable state;
     private final QueueTable queues;
-    private final LongFunction<LmdbQueueIndex> queueMaker;
+    private final LongFunction<LmdbQueueIndex> queueFactory;
     private final long generationBytes;
 
-    /** Oldest first; the last one takes what is applied. Replaced, never changed. */
+    /**
+     * The generations in memory, oldest first; the last one receives applied frames. The array is
+     * copy-on-write.
+     */
     private volatile Generation[] generations;
 
     private long lastNumber;
     private @Nullable LmdbQueueIndex lastQueue;
 
     /**
-     * @param generationBytes at which the next generation is begun
+     * Creates an indexer with one empty generation.
+     *
+     * @param generationBytes the size at which a generation is frozen and the next one starts
      */
     Indexer(
-            Progress progress,
-            Holes holes,
+            StoreProgress progress,
+            LogGaps gaps,
             LmdbStateTable state,
             QueueTable queues,
-            LongFunction<LmdbQueueIndex> queueMaker,
+            LongFunction<LmdbQueueIndex> queueFactory,
             long generationBytes) {
         this.progress = progress;
-        this.holes = holes;
+        this.gaps = gaps;
         this.state = state;
         this.queues = queues;
-        this.queueMaker = queueMaker;
+        this.queueFactory = queueFactory;
         this.generationBytes = generationBytes;
         this.generations = new Generation[] {newGeneration(progress.appliedPosition())};
     }
 
     private Generation newGeneration(long startPosition) {
-        return new Generation(++lastNumber, startPosition, state.begin());
+        return new Generation(++lastNumber, startPosition, state.startTable());
     }
 
     /**
-     * Takes a frame.
+     * Applies the next frame.
      *
-     * @return whether a generation is ready to go to LMDB
+     * @return true if a generation is now full and ready to be flushed
      */
     synchronized boolean apply(long index, @Nullable BatchRecord record, StateChanges changes) {
         Check.that(
@@ -74,7 +79,7 @@ final class Indexer {
         if (record != null) {
             Check.that(record.follows(end), "record %s behind %s", record.position(), end);
             if (record.contains(EntryKind.HOLE)) {
-                holes.add(end, record.position(), changes);
+                gaps.add(end, record.position(), changes);
             }
             end = record.endPosition();
             if (record.contains(EntryKind.MESSAGE)) {
@@ -90,7 +95,7 @@ final class Indexer {
         state.apply(changes, progress, index, end);
         boolean isFull = generation.bytes() >= generationBytes;
         if (isFull) {
-            begin();
+            startGeneration();
         }
         return isFull;
     }
@@ -123,13 +128,16 @@ final class Indexer {
     private LmdbQueueIndex queue(long number) {
         LmdbQueueIndex queue = lastQueue;
         if (queue == null || queue.queue() != number) {
-            queue = queues.getOrMake(number, queueMaker);
+            queue = queues.getOrCreate(number, queueFactory);
             lastQueue = queue;
         }
         return queue;
     }
 
-    /** Generations that LMDB may not hold, oldest first; not to be changed. */
+    /**
+     * Returns the generations that may not be in LMDB yet, oldest first. The caller must not modify
+     * the array.
+     */
     Generation[] generations() {
         return generations;
     }
@@ -139,39 +147,45 @@ final class Indexer {
         return all[all.length - 1];
     }
 
-    private void begin() {
+    private void startGeneration() {
         Generation[] before = generations;
         Generation[] after = Arrays.copyOf(before, before.length + 1);
         after[before.length] = newGeneration(progress.appliedPosition());
         generations = after;
     }
 
-    /** The oldest generation, ready to go to LMDB; the one that takes what is applied stays. */
+    /**
+     * Returns the oldest frozen generation, or null if there is none. If only the active generation
+     * exists, {@code evenIfNotFull} freezes it unless it is empty.
+     */
     synchronized @Nullable Generation oldest(boolean evenIfNotFull) {
         if (generations.length == 1) {
             if (!evenIfNotFull || active().isEmpty()) {
                 return null;
             }
-            begin();
+            startGeneration();
         }
         return generations[0];
     }
 
-    /** The store was emptied; the log goes on behind this frame. */
+    /**
+     * Discards all in-memory state after a store reset. The log continues after the given frame
+     * index and position.
+     */
     synchronized void reset(long index, long position) {
-        state.forgetAll();
-        holes.reset();
+        state.clear();
+        gaps.reset();
         progress.publish(index, position);
         progress.trim(position);
         queues.forEach(LmdbQueueIndex::reset);
         generations = new Generation[] {newGeneration(position)};
     }
 
-    /** Lets go of the oldest generation, which LMDB holds now. */
-    synchronized void forgetOldest() {
+    /** Removes the oldest generation from memory once it is in LMDB. */
+    synchronized void removeOldest() {
         Generation oldest = generations[0];
         generations = Arrays.copyOfRange(generations, 1, generations.length);
-        state.forget(oldest.state());
-        oldest.runs().forEach(run -> queues.getOrMake(run.queue(), queueMaker).forget(run));
+        state.evict(oldest.state());
+        oldest.runs().forEach(run -> queues.getOrCreate(run.queue(), queueFactory).evict(run));
     }
 }

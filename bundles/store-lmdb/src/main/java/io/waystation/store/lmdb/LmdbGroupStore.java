@@ -22,8 +22,8 @@ import io.waystation.store.lmdb.backup.BackupBase;
 import io.waystation.store.lmdb.backup.BackupWriter;
 import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.env.StoreHealth;
-import io.waystation.store.lmdb.index.Holes;
-import io.waystation.store.lmdb.index.Progress;
+import io.waystation.store.lmdb.index.LogGaps;
+import io.waystation.store.lmdb.index.StoreProgress;
 import io.waystation.store.lmdb.journal.ChannelFiles;
 import io.waystation.store.lmdb.journal.Journal;
 import io.waystation.store.lmdb.journal.JournalSettings;
@@ -51,73 +51,73 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * A group's store: wires journal, tail, segments and state. Its threads: one that takes what was
- * applied to LMDB; one that makes journal files ahead and, under flush {@code async}, forces; one
- * for whole segments.
+ * The store of one broker group, which combines the journal, the tail, the segments and the state.
+ * It runs three threads: one flushes applied frames to LMDB, one preallocates journal files and
+ * fsyncs them in {@code async} mode, and one seals and deletes segments.
  */
 final class LmdbGroupStore implements GroupStore {
     private static final Logger log = LoggerFactory.getLogger(LmdbGroupStore.class);
 
-    /** The operating system's files under a journal. */
+    /** Opens a journal on the real file system. */
     static final JournalOpener JOURNAL_ON_DISK =
-            (folder, sizes, background) ->
-                    Journal.open(folder, new ChannelFiles(), sizes, background);
+            (directory, sizes, background) ->
+                    Journal.open(directory, new ChannelFiles(), sizes, background);
 
     private static final String SEGMENTS = "segments";
     private static final String JOURNAL = "journal";
 
-    /** A snapshot while it is copied to a backup. */
+    /** The directory that holds a temporary snapshot while it is copied to a backup. */
     private static final String BACKUP = "backup";
 
     private static final int BLOCK_BYTES = 1 << 20;
-    private static final long CLOSE_S_MAX = 60;
+    private static final long CLOSE_TIMEOUT_S = 60;
 
-    private final Path folder;
-    private final FolderLock lock;
+    private final Path directory;
+    private final DirectoryLock lock;
     private final StateEnvironment stateEnvironment;
     private final LmdbStateTable state;
-    private final Sources sources;
+    private final LogSources sources;
     private final QueueTable queues = new QueueTable();
     private final Indexer indexer;
-    private final Pacer pacer;
+    private final WriteThrottle throttle;
     private final LmdbMessageLog messageLog;
     private final LmdbMessageFinder finder;
-    private final Upkeep upkeep;
+    private final SegmentMaintenance maintenance;
     private final Flusher flusher;
     private final Thread flushThread;
     private final ScheduledThreadPoolExecutor journalExecutor;
-    private final ScheduledThreadPoolExecutor upkeepExecutor;
+    private final ScheduledThreadPoolExecutor maintenanceExecutor;
     private final CopyVerifier copyVerifier = new CopyVerifier(this, System::nanoTime);
-    private final AtomicBoolean isBackedUp = new AtomicBoolean();
+    private final AtomicBoolean isBackupRunning = new AtomicBoolean();
     private volatile boolean isVerificationCancelled;
     private boolean isClosed;
 
     private LmdbGroupStore(
             GroupName group,
-            Path folder,
-            FolderLock lock,
+            Path directory,
+            DirectoryLock lock,
             StoreSettings settings,
             JournalOpener journalOpener,
             Deque<Runnable> cleanups) {
-        this.folder = folder;
+        this.directory = directory;
         this.lock = lock;
-        StoreHealth health = StoreHealth.open(folder);
+        StoreHealth health = StoreHealth.open(directory);
         cleanups.push(health::close);
         this.stateEnvironment =
-                StateEnvironment.open(folder.resolve("state"), settings.stateBytesMax(), health);
+                StateEnvironment.open(directory.resolve("state"), settings.stateBytesMax(), health);
         cleanups.push(stateEnvironment::close);
         this.journalExecutor = executor("store-" + group + "-journal");
-        this.upkeepExecutor = executor("store-" + group + "-segments");
+        this.maintenanceExecutor = executor("store-" + group + "-segments");
         cleanups.push(journalExecutor::shutdown);
-        cleanups.push(upkeepExecutor::shutdown);
+        cleanups.push(maintenanceExecutor::shutdown);
         StateMeta meta = stateEnvironment.meta();
-        if (meta.isReset()) {
-            Folders.delete(folder.resolve(SEGMENTS));
+        if (meta.isResetPending()) {
+            Folders.delete(directory.resolve(SEGMENTS));
             stateEnvironment.reset(meta);
         }
         Segments segments =
                 new Segments(
-                        folder.resolve(SEGMENTS),
+                        directory.resolve(SEGMENTS),
                         settings.segmentBytes(),
                         stateEnvironment.segments(),
                         meta.end(),
@@ -125,85 +125,91 @@ final class LmdbGroupStore implements GroupStore {
         cleanups.push(segments::close);
         checkComplete(meta, segments, health);
         Journal journal =
-                journalOpener.open(folder.resolve(JOURNAL), settings.journal(), journalExecutor);
+                journalOpener.open(directory.resolve(JOURNAL), settings.journal(), journalExecutor);
         cleanups.push(journal::abandon);
-        Progress progress =
-                new Progress(meta.end().index(), meta.end().position(), meta.trimmedPosition());
+        StoreProgress progress =
+                new StoreProgress(
+                        meta.end().index(), meta.end().position(), meta.trimmedPosition());
         this.state = new LmdbStateTable(stateEnvironment);
-        Holes holes = Holes.of(state);
+        LogGaps gaps = LogGaps.of(state);
         this.sources =
-                new Sources(
+                new LogSources(
                         new Tail(settings.tailBytes(), BLOCK_BYTES),
                         segments,
                         journal,
                         progress,
-                        holes,
+                        gaps,
                         health);
         cleanups.push(sources.tail()::close);
         this.indexer =
-                new Indexer(progress, holes, state, queues, this::newQueue, settings.lmdbBytes());
-        this.pacer = new Pacer(sources, settings.tailBytes(), settings.lmdbBytes());
-        this.messageLog = new LmdbMessageLog(sources, pacer, settings.flush(), this::reset);
+                new Indexer(progress, gaps, state, queues, this::newQueue, settings.lmdbBytes());
+        this.throttle = new WriteThrottle(sources, settings.tailBytes(), settings.lmdbBytes());
+        this.messageLog = new LmdbMessageLog(sources, throttle, settings.flush(), this::reset);
         this.finder = new LmdbMessageFinder(sources, indexer);
-        this.upkeep = new Upkeep(folder, segments, upkeepExecutor);
+        this.maintenance = new SegmentMaintenance(directory, segments, maintenanceExecutor);
         this.flusher =
                 new Flusher(
                         sources,
                         indexer,
                         stateEnvironment,
                         messageLog,
-                        pacer,
-                        upkeep,
+                        throttle,
+                        maintenance,
                         settings.lmdbIntervalMs());
         this.flushThread = new Thread(flusher, "store-" + group + "-lmdb");
-        if (meta.isReset()) {
+        if (meta.isResetPending()) {
             journal.reset(meta.end().index() + 1, meta.end().position());
-            stateEnvironment.describe(new StateMeta(meta.end(), meta.trimmedPosition(), false));
+            stateEnvironment.writeMeta(new StateMeta(meta.end(), meta.trimmedPosition(), false));
         }
         messageLog.recover(segments.end());
-        Snapshot.opened(folder);
-        Snapshot.remove(folder.resolve(BACKUP));
-        upkeep.sealLater();
+        Snapshot.clearMarker(directory);
+        Snapshot.remove(directory.resolve(BACKUP));
+        maintenance.sealLater();
         start(settings);
     }
 
-    /** Fails if the state, the segments or the journal lack what the others rely on. */
+    /** Fails if the state, the segments or the journal lack data that the other two depend on. */
     private void checkComplete(StateMeta state, Segments segments, StoreHealth health) {
         long stored = segments.end().index();
         Segment[] all = segments.all();
         if (stored < state.end().index()) {
             throw health.damaged(
-                    "The segments in " + folder + " end at frame " + stored + ", before the state");
+                    "The segments in "
+                            + directory
+                            + " end at frame "
+                            + stored
+                            + ", before the state");
         }
         if (all.length > 0 && all[0].row().firstIndex() > state.end().index() + 1) {
             throw health.damaged(
-                    folder.resolve("state") + " is missing or older than the first segment");
+                    directory.resolve("state") + " is missing or older than the first segment");
         }
-        Path journal = folder.resolve(JOURNAL);
-        if (stored > 0 && Folders.list(journal).isEmpty() && !Snapshot.isIn(folder)) {
+        Path journal = directory.resolve(JOURNAL);
+        if (stored > 0 && Folders.list(journal).isEmpty() && !Snapshot.isIn(directory)) {
             throw health.damaged(journal + " is missing, and with it the newest messages");
         }
     }
 
-    static LmdbGroupStore open(GroupName group, Path folder, StoreSettings settings) {
-        return open(group, folder, settings, JOURNAL_ON_DISK);
+    static LmdbGroupStore open(GroupName group, Path directory, StoreSettings settings) {
+        return open(group, directory, settings, JOURNAL_ON_DISK);
     }
 
-    /** Opens the journal of a store: not always in the same way in tests. */
+    /** Opens a store's journal. Tests substitute their own implementation. */
     @FunctionalInterface
     interface JournalOpener {
-        Journal open(Path folder, JournalSettings settings, Executor background);
+        Journal open(Path directory, JournalSettings settings, Executor background);
     }
 
     static LmdbGroupStore open(
-            GroupName group, Path folder, StoreSettings settings, JournalOpener journalOpener) {
-        Backup.checkRestored(folder);
-        FolderLock lock = FolderLock.take(folder);
-        // A failed attempt is repeated in the same process, so it must leave nothing open.
+            GroupName group, Path directory, StoreSettings settings, JournalOpener journalOpener) {
+        Backup.checkRestored(directory);
+        DirectoryLock lock = DirectoryLock.acquire(directory);
+        // The caller retries a failed open in the same process, so a failure must not leak
+        // resources.
         Deque<Runnable> cleanups = new ArrayDeque<>();
         cleanups.push(lock::close);
         try {
-            return new LmdbGroupStore(group, folder, lock, settings, journalOpener, cleanups);
+            return new LmdbGroupStore(group, directory, lock, settings, journalOpener, cleanups);
         } catch (RuntimeException failed) {
             cleanups.forEach(Runnable::run);
             throw failed instanceof StoreDamagedException
@@ -223,7 +229,7 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     private void start(StoreSettings settings) {
-        if (settings.flush() == Flush.ASYNC) {
+        if (settings.flush() == FlushMode.ASYNC) {
             int interval = settings.flushIntervalMs();
             Future<?> unused =
                     journalExecutor.scheduleWithFixedDelay(
@@ -237,12 +243,13 @@ final class LmdbGroupStore implements GroupStore {
         try {
             sources.journal().force();
         } catch (WaystationException failed) {
-            // The journal is broken: the next append says so to its caller.
-            log.error("Store in {}: failed to fsync the journal", folder, failed);
+            // The journal is now marked as failed, so the next append reports the error to its
+            // caller.
+            log.error("Store in {}: failed to fsync the journal", directory, failed);
         }
     }
 
-    Sources sources() {
+    LogSources sources() {
         return sources;
     }
 
@@ -270,7 +277,7 @@ final class LmdbGroupStore implements GroupStore {
 
     @Override
     public QueueIndex queue(long queue) {
-        return queues.getOrMake(queue, this::newQueue);
+        return queues.getOrCreate(queue, this::newQueue);
     }
 
     @Override
@@ -285,9 +292,9 @@ final class LmdbGroupStore implements GroupStore {
 
     @Override
     public void trim(long position) {
-        Progress progress = sources.progress();
-        long possible = Math.min(position, progress.appliedPosition());
-        progress.trim(Math.max(possible, progress.trimmedPosition()));
+        StoreProgress progress = sources.progress();
+        long capped = Math.min(position, progress.appliedPosition());
+        progress.trim(Math.max(capped, progress.trimmedPosition()));
     }
 
     @Override
@@ -295,18 +302,18 @@ final class LmdbGroupStore implements GroupStore {
         long appended = sources.journal().bounds().endPosition();
         long applied = sources.progress().appliedPosition();
         long trimmed = sources.progress().trimmedPosition();
-        // What LMDB lacks is in the journal.
+        // Data that is not yet in LMDB is in the journal, so the journal's size bounds it.
         long unstored = appended - stateEnvironment.meta().end().position();
         return new StoreStatus(
                 appended,
                 applied,
                 appended - Math.min(unstored, sources.journal().bytesInUse()),
                 trimmed,
-                sources.holes().bytes(trimmed, applied),
+                sources.gaps().bytes(trimmed, applied),
                 sources.segments().bytesOnDisk()
                         + stateEnvironment.bytesOnDisk()
                         + sources.journal().bytesInUse(),
-                pacer.waitedNs(),
+                throttle.waitedNs(),
                 flusher.isDiskFull());
     }
 
@@ -331,14 +338,17 @@ final class LmdbGroupStore implements GroupStore {
         writeSnapshot(target);
     }
 
-    /** Closing waits for it. */
+    /**
+     * Flushes the store and writes a snapshot. It is synchronized so that {@link #close} waits for
+     * it.
+     */
     private synchronized void writeSnapshot(Path target) {
         requireOpen();
         if (!flusher.flushAll()) {
             throw new WaystationException(
                     Category.RETRY, "The store cannot be written at the moment");
         }
-        new Snapshot(sources.segments(), stateEnvironment, upkeep).writeTo(target);
+        new Snapshot(sources.segments(), stateEnvironment, maintenance).writeTo(target);
     }
 
     @Override
@@ -351,7 +361,7 @@ final class LmdbGroupStore implements GroupStore {
         return () -> {
             if (isVerificationCancelled) {
                 throw new WaystationException(
-                        Category.RETRY, "The store in " + folder + " is closing");
+                        Category.RETRY, "The store in " + directory + " is closing");
             }
             synchronized (this) {
                 requireOpen();
@@ -362,7 +372,8 @@ final class LmdbGroupStore implements GroupStore {
 
     private void requireOpen() {
         if (isClosed) {
-            throw new WaystationException(Category.RETRY, "The store in " + folder + " is closed");
+            throw new WaystationException(
+                    Category.RETRY, "The store in " + directory + " is closed");
         }
     }
 
@@ -380,41 +391,45 @@ final class LmdbGroupStore implements GroupStore {
     private BackupSummary backup(
             Path target, BackupBase base, BackupOrigin origin, BackupProgress progress) {
         BackupWriter.checkEmpty(target);
-        if (!isBackedUp.compareAndSet(false, true)) {
+        if (!isBackupRunning.compareAndSet(false, true)) {
             throw new WaystationException(Category.RETRY, "A backup of this group is in progress");
         }
-        Path copied = folder.resolve(BACKUP);
+        Path snapshot = directory.resolve(BACKUP);
         try {
-            Snapshot.remove(copied);
-            BackupWriter.verify(scrub(segment -> !base.shares(folder, segment.file())), progress);
-            writeSnapshot(copied);
-            return new BackupWriter(copied, target, base, progress).write(origin, messageLog);
+            Snapshot.remove(snapshot);
+            BackupWriter.verify(
+                    scrub(segment -> !base.shares(directory, segment.file())), progress);
+            writeSnapshot(snapshot);
+            return new BackupWriter(snapshot, target, base, progress).write(origin, messageLog);
         } finally {
-            Snapshot.remove(copied);
-            isBackedUp.set(false);
+            Snapshot.remove(snapshot);
+            isBackupRunning.set(false);
         }
     }
 
-    /** A crash on the way leaves the mark in the state: opening then ends what was begun. */
+    /**
+     * Empties the store. A reset marker is written to the state first, so that the next open
+     * completes a reset that a crash interrupted.
+     */
     private void reset(long nextIndex, long nextPosition) {
-        flusher.writing().lock();
+        flusher.flushLock().lock();
         try {
             StateMeta before = stateEnvironment.meta();
             StoredEnd end = new StoredEnd(nextIndex - 1, nextPosition, 0);
-            stateEnvironment.describe(new StateMeta(end, nextPosition, true));
+            stateEnvironment.writeMeta(new StateMeta(end, nextPosition, true));
             try {
                 sources.journal().reset(nextIndex, nextPosition);
             } catch (WaystationException refused) {
-                stateEnvironment.describe(before);
+                stateEnvironment.writeMeta(before);
                 throw refused;
             }
-            sources.tail().cut(0);
-            upkeep.alone(() -> sources.segments().reset(end));
+            sources.tail().truncateFrom(0);
+            maintenance.runExclusively(() -> sources.segments().reset(end));
             stateEnvironment.reset(new StateMeta(end, nextPosition, false));
             indexer.reset(end.index(), end.position());
             damage().ifPresent(sources.health()::verified);
         } finally {
-            flusher.writing().unlock();
+            flusher.flushLock().unlock();
         }
     }
 
@@ -425,17 +440,17 @@ final class LmdbGroupStore implements GroupStore {
         }
         isClosed = true;
         flusher.stop();
-        join();
+        joinFlusher();
         if (!flusher.flushAll()) {
             log.warn(
                     "Store in {}: closed before the journal was flushed to LMDB; the next start"
                             + " replays it",
-                    folder);
+                    directory);
         }
-        upkeepExecutor.shutdown();
+        maintenanceExecutor.shutdown();
         journalExecutor.shutdown();
-        awaitEnd(upkeepExecutor);
-        awaitEnd(journalExecutor);
+        awaitTermination(maintenanceExecutor);
+        awaitTermination(journalExecutor);
         try {
             sources.journal().close();
         } finally {
@@ -447,7 +462,7 @@ final class LmdbGroupStore implements GroupStore {
         }
     }
 
-    private void join() {
+    private void joinFlusher() {
         try {
             flushThread.join();
         } catch (InterruptedException stopping) {
@@ -455,9 +470,9 @@ final class LmdbGroupStore implements GroupStore {
         }
     }
 
-    private static void awaitEnd(ScheduledThreadPoolExecutor executor) {
+    private static void awaitTermination(ScheduledThreadPoolExecutor executor) {
         try {
-            if (!executor.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
+            if (!executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
                 log.warn("Closing a store while {} is still running", executor);
             }
         } catch (InterruptedException stopping) {

@@ -10,7 +10,10 @@ import org.osgi.service.component.annotations.Component;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The storage service of a node. Its settings are those of {@link StoreSettings}. */
+/**
+ * The OSGi service that opens a node's group stores, configured by {@link StoreSettings}.
+ * Thread-safe.
+ */
 @Component(configurationPid = "io.waystation.store")
 public final class LmdbGroupStoreProvider implements GroupStoreProvider {
     private final StoreSettings settings;
@@ -25,12 +28,12 @@ public final class LmdbGroupStoreProvider implements GroupStoreProvider {
     }
 
     @Override
-    public GroupStore open(GroupName group, Path folder) {
-        return LmdbGroupStore.open(group, folder, settings);
+    public GroupStore open(GroupName group, Path directory) {
+        return LmdbGroupStore.open(group, directory, settings);
     }
 
     @Override
-    public GroupStore openWithFsync(GroupName group, Path folder) {
-        return LmdbGroupStore.open(group, folder, settings.withFsync());
+    public GroupStore openWithFsync(GroupName group, Path directory) {
+        return LmdbGroupStore.open(group, directory, settings.withFsync());
     }
 }

@@ -17,13 +17,13 @@ import java.util.function.LongPredicate;
 
 /** Finds messages by position, key and time, in memory and in segments. */
 final class LmdbMessageFinder implements MessageFinder {
-    private static final int OFFSET_AT = BatchRecord.ENTRY_HEADER_LENGTH + Long.BYTES;
+    private static final int QUEUE_OFFSET_AT = BatchRecord.ENTRY_HEADER_LENGTH + Long.BYTES;
 
-    private final Sources sources;
+    private final LogSources sources;
     private final Indexer indexer;
     private volatile @Nullable Earliest earliest;
 
-    LmdbMessageFinder(Sources sources, Indexer indexer) {
+    LmdbMessageFinder(LogSources sources, Indexer indexer) {
         this.sources = sources;
         this.indexer = indexer;
     }
@@ -35,7 +35,7 @@ final class LmdbMessageFinder implements MessageFinder {
             if (entry == null) {
                 return false;
             }
-            sink.accept(entry.getLong(OFFSET_AT), MessageEntry.message(entry));
+            sink.accept(entry.getLong(QUEUE_OFFSET_AT), MessageEntry.message(entry));
             return true;
         }
     }
@@ -63,14 +63,15 @@ final class LmdbMessageFinder implements MessageFinder {
         if (from < 0) {
             return;
         }
-        long behind = toMs == Long.MAX_VALUE ? -1 : times.positionAt(toMs + 1);
-        long to = behind < 0 ? applied : Math.min(behind, applied);
+        long after = toMs == Long.MAX_VALUE ? -1 : times.positionAt(toMs + 1);
+        long to = after < 0 ? applied : Math.min(after, applied);
         long first = Math.max(from, sources.progress().trimmedPosition());
-        walk(KeyList.shortened(keyHash), first, to, position);
+        walk(KeyList.fold(keyHash), first, to, position);
     }
 
     private void walk(int hash, long from, long to, LongPredicate visitor) {
-        // Memory first: what leaves it meanwhile is found in LMDB and left out there.
+        // Search memory first and exclude its range from the LMDB search, so that a concurrent
+        // flush neither hides nor duplicates a match.
         Generation[] generations = indexer.generations();
         for (int i = generations.length - 1; i >= 0; i--) {
             if (!generations[i].keys().walk(hash, from, to, visitor)) {
@@ -99,14 +100,15 @@ final class LmdbMessageFinder implements MessageFinder {
     @Override
     public long earliestStoreTimeMs() {
         long trimmed = sources.progress().trimmedPosition();
-        Earliest known = earliest;
-        // A log with few or no messages would otherwise be read in full for every call.
+        Earliest cached = earliest;
+        // Resume from the cached result. Otherwise every call would scan a log with few or no
+        // messages in full.
         long from = trimmed;
-        if (known != null && known.trimmedPosition <= trimmed && trimmed <= known.position) {
-            if (known.timeMs >= 0) {
-                return known.timeMs;
+        if (cached != null && cached.trimmedPosition <= trimmed && trimmed <= cached.position) {
+            if (cached.timeMs >= 0) {
+                return cached.timeMs;
             }
-            from = known.position;
+            from = cached.position;
         }
         try (LogReader reader = new LogReader(sources)) {
             BatchRecord record = reader.recordFrom(from);
@@ -161,6 +163,9 @@ final class LmdbMessageFinder implements MessageFinder {
         return position;
     }
 
-    /** No message lies between the two positions; the time is -1 if none followed them either. */
+    /**
+     * The cached result of a search for the earliest message. No message lies between the two
+     * positions. The time is -1 if no message followed them either.
+     */
     private record Earliest(long trimmedPosition, long position, long timeMs) {}
 }

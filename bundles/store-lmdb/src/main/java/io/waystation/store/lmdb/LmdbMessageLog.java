@@ -20,27 +20,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The log over journal, tail and segments. An append is copied into the tail, written to the
- * journal and, under flush {@code sync}, forced, all on the caller's thread; then it is reported as
- * durable.
+ * The message log on top of the journal, the tail and the segments. An append is copied into the
+ * tail, written to the journal and, in {@code sync} mode, fsynced, all on the caller's thread. Only
+ * then is it reported as durable.
  */
 final class LmdbMessageLog implements MessageLog, FrameSource {
-    private static final int TRIES = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
-    private final Sources sources;
-    private final Pacer pacer;
-    private final Flush flush;
+    private final LogSources sources;
+    private final WriteThrottle throttle;
+    private final FlushMode flush;
     private final Resetter resetter;
 
-    /** Empties a whole store. */
+    /** Empties the entire store, including its indexes and state. */
     @FunctionalInterface
     interface Resetter {
         void reset(long nextIndex, long nextPosition);
     }
 
-    LmdbMessageLog(Sources sources, Pacer pacer, Flush flush, Resetter resetter) {
+    LmdbMessageLog(LogSources sources, WriteThrottle throttle, FlushMode flush, Resetter resetter) {
         this.sources = sources;
-        this.pacer = pacer;
+        this.throttle = throttle;
         this.flush = flush;
         this.resetter = resetter;
     }
@@ -74,13 +74,13 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
         for (int i = 0; i < frames.size(); i++) {
             bytes += check(frames.get(i));
         }
-        pacer.pace(bytes);
+        throttle.throttle(bytes);
         write(frames);
     }
 
     @Override
     public void force(Runnable durable) {
-        if (flush == Flush.SYNC) {
+        if (flush == FlushMode.SYNC) {
             sources.journal().force();
         }
         durable.run();
@@ -89,7 +89,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     private static int check(LogFrame frame) {
         ByteBuffer payload = frame.payload();
         if (frame.kind() == FrameKind.RECORD) {
-            // The journal takes a damaged record for the end of what was written.
+            // Reject a corrupt record now, because journal recovery would treat it as the end of
+            // the log.
             Check.input(
                     BatchRecord.of(payload).isIntact(),
                     "the record of frame %s is damaged",
@@ -134,11 +135,14 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
                 "truncated after %s, applied up to %s",
                 lastIndexKept,
                 needed);
-        sources.tail().cut(lastIndexKept + 1);
+        sources.tail().truncateFrom(lastIndexKept + 1);
         sources.journal().truncateSuffix(lastIndexKept);
     }
 
-    /** What messages and indexes need stays anyhow, and that is all frames that were applied. */
+    /**
+     * Only validates the index. Applied frames hold the messages, so they are kept until retention
+     * trims them.
+     */
     @Override
     public void truncatePrefix(long firstIndexKept) {
         Check.that(
@@ -155,7 +159,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
 
     @Override
     public @Nullable LogFrame read(long index) {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
             if (index > sources.journal().bounds().lastIndex()) {
                 return null;
             }
@@ -201,7 +205,7 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
 
     @Override
     public long indexOf(long position) {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
             if (position >= sources.journal().bounds().endPosition()) {
                 return -1;
             }
@@ -237,7 +241,9 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
         return sources.journal().meta();
     }
 
-    /** Frames for LMDB, in place where they are in memory. */
+    /**
+     * Visits a range of frames for the flush to LMDB. Frames that are in the tail are not copied.
+     */
     @Override
     public void forEach(long fromIndex, long toIndex, Visitor visitor) {
         long index = fromIndex;
@@ -271,14 +277,16 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     }
 
     /**
-     * Brings journal and tail up to what LMDB holds and the journal has behind it.
+     * Reconciles the journal with LMDB at startup, and loads the journal's frames after LMDB's end
+     * into the tail.
      *
-     * @param end of LMDB
+     * @param end the end of the log in LMDB
      */
     void recover(StoredEnd end) {
         LogBounds journal = sources.journal().bounds();
         if (journal.lastIndex() < end.index()) {
-            // The journal was not forced before a power cut, as flush=async allows, or is new.
+            // The journal is new, or a power failure lost its unsynced frames, which {@code async}
+            // mode permits.
             sources.journal().reset(end.index() + 1, end.position());
             return;
         }

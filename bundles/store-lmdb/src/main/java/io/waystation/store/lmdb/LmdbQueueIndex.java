@@ -18,8 +18,9 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * A queue: its newest messages as runs in memory, newest first, the others in LMDB. The applying
- * thread adds, the flushing thread takes away what LMDB holds, any thread reads.
+ * The index of one queue. Its most recent messages are in memory, as a list of runs with the newest
+ * first, and the rest are in LMDB. The applying thread adds messages, the flusher thread removes
+ * runs that are in LMDB, and any thread may read.
  */
 final class LmdbQueueIndex implements QueueIndex {
     private static final VarHandle NEWEST;
@@ -35,18 +36,20 @@ final class LmdbQueueIndex implements QueueIndex {
     }
 
     private final long queue;
-    private final Sources sources;
+    private final LogSources sources;
     private volatile @Nullable QueueRun newest;
 
-    /** The offset behind what LMDB holds; set before a run is taken from memory. */
+    /**
+     * The offset after the last message in LMDB. It is updated before a run is removed from memory.
+     */
     private volatile long storedNext;
 
-    private volatile @Nullable Minimum minimum;
+    private volatile @Nullable CachedMinOffset cachedMin;
 
-    /** Where reads found something last. */
+    /** The segment in which the last lookup found a run. It is searched first. */
     private volatile @Nullable Segment hint;
 
-    LmdbQueueIndex(long queue, long storedNext, Sources sources) {
+    LmdbQueueIndex(long queue, long storedNext, LogSources sources) {
         this.queue = queue;
         this.storedNext = storedNext;
         this.sources = sources;
@@ -56,7 +59,10 @@ final class LmdbQueueIndex implements QueueIndex {
         return queue;
     }
 
-    /** Takes a message that will be seen when its frame is published. By the applying thread. */
+    /**
+     * Adds a message, which becomes visible when its frame is published. Only the applying thread
+     * may call this method.
+     */
     void add(Generation generation, long offset, long position, int tagsHash) {
         QueueRun run = newest;
         if (run != null && run.generation() == generation.number() && run.endOffset() == offset) {
@@ -74,36 +80,37 @@ final class LmdbQueueIndex implements QueueIndex {
         generation.addRun(added);
     }
 
-    /** LMDB holds a run now, and all before it. */
-    void forget(QueueRun stored) {
+    /** Removes a run from memory once it and all older runs are in LMDB. */
+    void evict(QueueRun stored) {
         storedNext = Math.max(storedNext, stored.endOffset());
         if (NEWEST.compareAndSet(this, stored, (QueueRun) null)) {
             return;
         }
         for (QueueRun run = newest; run != null; run = run.older()) {
             if (run.older() == stored) {
-                run.forgetOlder();
+                run.unlinkOlder();
                 return;
             }
         }
     }
 
-    /** The store was emptied. */
+    /** Clears the index after a store reset. */
     void reset() {
         newest = null;
         storedNext = 0;
-        minimum = null;
+        cachedMin = null;
         hint = null;
     }
 
     @Override
     public long nextOffset() {
-        // In this order: what was applied before a hole is seen with it.
-        long hole = sources.holes().end();
-        return Math.max(hole, end());
+        // Read the gap first: a reader that sees a gap then also sees all messages applied before
+        // it.
+        long gapEnd = sources.gaps().end();
+        return Math.max(gapEnd, end());
     }
 
-    /** The offset behind the last message. */
+    /** Returns the offset after the last applied message. */
     private long end() {
         long applied = sources.progress().appliedPosition();
         for (QueueRun run = newest; run != null; run = run.older()) {
@@ -115,7 +122,7 @@ final class LmdbQueueIndex implements QueueIndex {
                 return run.firstOffset() + count;
             }
             if (run.older() == null) {
-                return run.previousNext();
+                return run.previousEndOffset();
             }
         }
         return storedNext;
@@ -134,20 +141,21 @@ final class LmdbQueueIndex implements QueueIndex {
     public long minOffset() {
         long trimmed = sources.progress().trimmedPosition();
         long next = nextOffset();
-        Minimum known = minimum;
-        if (known != null
-                && known.trimmedPosition == trimmed
-                && (known.offset < known.nextOffset || known.nextOffset == next)) {
-            return known.offset;
+        CachedMinOffset cached = cachedMin;
+        if (cached != null
+                && cached.trimmedPosition == trimmed
+                && (cached.offset < cached.nextOffset || cached.nextOffset == next)) {
+            return cached.offset;
         }
         long found;
         try {
             found = offsetFrom(trimmed, next);
         } catch (StoreDamagedException recorded) {
-            // A lower bound skips nothing, and keeps the rest of the queue readable.
-            found = known == null ? 0 : known.offset;
+            // Fall back to a lower bound, which skips no message and keeps the rest of the queue
+            // readable.
+            found = cached == null ? 0 : cached.offset;
         }
-        minimum = new Minimum(trimmed, found, next);
+        cachedMin = new CachedMinOffset(trimmed, found, next);
         return found;
     }
 
@@ -170,16 +178,22 @@ final class LmdbQueueIndex implements QueueIndex {
         return offsetFrom(Math.max(position, sources.progress().trimmedPosition()), nextOffset());
     }
 
-    /** The first offset whose message stands at or behind a position; {@code next} if none. */
+    /**
+     * Returns the offset of the first message at or after a position, or {@code next} if there is
+     * none.
+     */
     private long offsetFrom(long position, long next) {
         long end = end();
         long found = end == 0 ? 0 : messageFrom(position, end);
         return found < end ? found : next;
     }
 
-    /** The same, with the offset behind the last message if none. */
+    /**
+     * Searches memory and LMDB for the first message at or after a position. Returns its offset, or
+     * {@code next}, the offset after the last message, if there is none.
+     */
     private long messageFrom(long position, long next) {
-        // What is in memory is looked at first: it can be in LMDB when that is looked at.
+        // Search memory before LMDB, so that a run that is flushed in between is not missed.
         QueueRun oldest = null;
         for (QueueRun run = newest; run != null; run = run.older()) {
             int ordinal = run.ordinalFrom(position);
@@ -212,8 +226,8 @@ final class LmdbQueueIndex implements QueueIndex {
     }
 
     private boolean endsBefore(Segment segment, long position) {
-        Segment holder = sources.segments().at(position);
-        return holder != null && segment.basePosition() < holder.basePosition();
+        Segment containing = sources.segments().at(position);
+        return containing != null && segment.basePosition() < containing.basePosition();
     }
 
     @Override
@@ -225,67 +239,73 @@ final class LmdbQueueIndex implements QueueIndex {
 
     @Override
     public QueueRead read(long offset, Limits limits, IntPredicate tags, MessageSink sink) {
-        long hole = sources.holes().end();
+        long gapEnd = sources.gaps().end();
         long next = end();
         long from = Math.max(offset, minOffset());
-        try (Walk walk = new Walk(limits, tags, sink, next)) {
-            walk.run(from);
-            boolean isAtHole = !walk.isOver && next < hole;
-            return new QueueRead(Math.max(isAtHole ? hole : walk.at, offset), walk.taken);
+        try (ReadCursor cursor = new ReadCursor(limits, tags, sink, next)) {
+            cursor.run(from);
+            boolean isAtGap = !cursor.isDone && next < gapEnd;
+            return new QueueRead(
+                    Math.max(isAtGap ? gapEnd : cursor.currentOffset, offset), cursor.accepted);
         }
     }
 
-    /** The run that covers an offset, or else the first behind it. */
+    /**
+     * Returns the run that contains an offset, otherwise the first run after it, or null if there
+     * is neither.
+     */
     private @Nullable Run runFrom(LogReader reader, long offset) {
-        QueueRun behind = null;
+        QueueRun following = null;
         for (QueueRun run = newest; run != null; run = run.older()) {
-            if (offset >= run.endOffset() && behind != null) {
-                return behind;
+            if (offset >= run.endOffset() && following != null) {
+                return following;
             }
             if (offset >= run.firstOffset()) {
                 return run;
             }
-            behind = run;
+            following = run;
         }
         Run stored = reader.runFrom(queue, offset, hint);
         if (stored != null) {
             hint = reader.viewedSegment();
             return stored;
         }
-        return behind;
+        return following;
     }
 
     @Override
     public @Nullable Hole holeFrom(long offset) {
-        long end = sources.holes().endBehind(offset);
+        long end = sources.gaps().endAfter(offset);
         if (end < 0) {
             return null;
         }
         try (LogReader reader = new LogReader(sources)) {
-            Run behind = runFrom(reader, end);
-            return behind == null || behind.endOffset() <= end
+            Run following = runFrom(reader, end);
+            return following == null || following.endOffset() <= end
                     ? new Hole(end(), nextOffset())
-                    : new Hole(behind.previousNext(), behind.firstOffset());
+                    : new Hole(following.previousEndOffset(), following.firstOffset());
         }
     }
 
-    /** What a trim made the first offset, and what it was computed from. */
-    private record Minimum(long trimmedPosition, long offset, long nextOffset) {}
+    /**
+     * The cached minimum offset, with the trim position and next offset from which it was computed.
+     */
+    private record CachedMinOffset(long trimmedPosition, long offset, long nextOffset) {}
 
-    /** One read. */
-    private final class Walk implements AutoCloseable {
+    /** The state of a single {@code read} call. */
+    private final class ReadCursor implements AutoCloseable {
         private final LogReader reader = new LogReader(sources);
         private final Limits limits;
         private final IntPredicate tags;
         private final MessageSink sink;
         private final long next;
-        private long at;
-        private int taken;
+        private long currentOffset;
+        private int accepted;
         private int scanned;
         private long bytes;
-        private boolean isOver;
+        private boolean isDone;
 
-        Walk(Limits limits, IntPredicate tags, MessageSink sink, long next) {
+        ReadCursor(Limits limits, IntPredicate tags, MessageSink sink, long next) {
             this.limits = limits;
             this.tags = tags;
             this.sink = sink;
@@ -293,69 +313,71 @@ final class LmdbQueueIndex implements QueueIndex {
         }
 
         void run(long from) {
-            at = from;
-            while (!isOver && at < next) {
-                Run run = runFrom(reader, at);
-                if (run == null || run.firstOffset() > at) {
-                    passHole(run);
+            currentOffset = from;
+            while (!isDone && currentOffset < next) {
+                Run run = runFrom(reader, currentOffset);
+                if (run == null || run.firstOffset() > currentOffset) {
+                    skipGap(run);
                 } else {
                     read(run);
                 }
             }
         }
 
-        private void passHole(@Nullable Run run) {
-            if (run == null || at < run.previousNext()) {
-                passTrimmed();
+        private void skipGap(@Nullable Run run) {
+            if (run == null || currentOffset < run.previousEndOffset()) {
+                skipTrimmed();
             } else {
-                at = Math.min(run.firstOffset(), next);
+                currentOffset = Math.min(run.firstOffset(), next);
             }
         }
 
-        /** What was there when the read began may have been trimmed and dropped since. */
-        private void passTrimmed() {
+        /** Skips messages that were trimmed and deleted after the read started. */
+        private void skipTrimmed() {
             long min = minOffset();
-            if (min <= at) {
-                throw missing(at);
+            if (min <= currentOffset) {
+                throw missing(currentOffset);
             }
-            at = Math.min(min, next);
+            currentOffset = Math.min(min, next);
         }
 
         private void read(Run run) {
-            int ordinal = (int) (at - run.firstOffset());
+            int ordinal = (int) (currentOffset - run.firstOffset());
             int count = (int) Math.min(run.count(), next - run.firstOffset());
-            while (ordinal < count && !isOver) {
+            while (ordinal < count && !isDone) {
                 if (scanned == limits.scannedMax()) {
-                    isOver = true;
+                    isDone = true;
                     return;
                 }
                 if (tags.test(run.tagsHash(ordinal))) {
-                    ByteBuffer entry = reader.message(run.position(ordinal), queue, at);
+                    ByteBuffer entry = reader.message(run.position(ordinal), queue, currentOffset);
                     if (entry == null) {
-                        passTrimmed();
+                        skipTrimmed();
                         return;
                     }
-                    if (!take(MessageEntry.message(entry))) {
+                    if (!offer(MessageEntry.message(entry))) {
                         return;
                     }
                 }
                 scanned++;
                 ordinal++;
-                at++;
+                currentOffset++;
             }
         }
 
-        /** Offers a message; false when it does not fit any more. */
-        private boolean take(ByteBuffer message) {
+        /**
+         * Offers a message to the sink. Returns false if the message would exceed the byte limit.
+         */
+        private boolean offer(ByteBuffer message) {
             int length = message.remaining();
-            if (taken > 0 && bytes + length > limits.bytesMax()) {
-                isOver = true;
+            if (accepted > 0 && bytes + length > limits.bytesMax()) {
+                isDone = true;
                 return false;
             }
-            if (sink.accept(at, message)) {
-                taken++;
+            if (sink.accept(currentOffset, message)) {
+                accepted++;
                 bytes += length;
-                isOver = taken == limits.messagesMax();
+                isDone = accepted == limits.messagesMax();
             }
             return true;
         }

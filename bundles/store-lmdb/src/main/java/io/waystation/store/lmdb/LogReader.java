@@ -16,41 +16,46 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the log by position for one caller: keeps what it reads from in place until it moves on or
- * is closed. What it hands out is valid until then. For one thread.
+ * Reads the log by position on behalf of one caller. The reader pins the tail block or segment view
+ * that it reads from until it moves elsewhere or is closed, and the buffers that it returns are
+ * valid only that long. Not thread-safe.
  */
 final class LogReader implements AutoCloseable {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /**
-     * A store can move bytes from the journal to LMDB while they are looked for: once is enough.
+     * The number of lookup attempts. A concurrent flush can move data from the journal to LMDB
+     * during a lookup, but only once.
      */
-    private static final int TRIES = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     private static final int QUEUE_AT = BatchRecord.ENTRY_HEADER_LENGTH;
     private static final int OFFSET_AT = QUEUE_AT + Long.BYTES;
 
-    private final Sources sources;
+    private final LogSources sources;
     private @Nullable TailBlock block;
     private @Nullable SegmentView view;
     private long viewEnd;
 
-    /** The part of the log at hand: whole records. */
-    private ByteBuffer region = NOTHING;
+    /** The currently loaded part of the log, which consists of complete records. */
+    private ByteBuffer region = EMPTY;
 
     private long regionPosition;
     private boolean isRegionStored;
 
-    LogReader(Sources sources) {
+    LogReader(LogSources sources) {
         this.sources = sources;
     }
 
-    /** Takes the part of the log that covers a position at hand; false when nothing does. */
+    /**
+     * Loads the region that contains a position. Returns false if the log does not contain the
+     * position.
+     */
     boolean seek(long position) {
         if (position >= regionPosition && position < regionPosition + region.limit()) {
             return true;
         }
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
             if (seekTail(position)) {
                 return true;
             }
@@ -90,7 +95,10 @@ final class LogReader implements AutoCloseable {
         return true;
     }
 
-    /** A view that holds what LMDB holds of a position. */
+    /**
+     * Returns a segment view that is recent enough to contain a position, or null if no segment
+     * covers it.
+     */
     private @Nullable SegmentView viewAt(long position) {
         Segment segment = sources.segments().at(position);
         return segment == null ? null : viewOf(segment, position);
@@ -124,7 +132,10 @@ final class LogReader implements AutoCloseable {
         isRegionStored = isStored;
     }
 
-    /** The record that covers a position; null when there is none. Only its header is checked. */
+    /**
+     * Returns the record that contains a position, or null if there is none. Only the record's
+     * header is validated.
+     */
     @Nullable BatchRecord recordAt(long position) {
         if (!seek(position)) {
             return null;
@@ -155,7 +166,7 @@ final class LogReader implements AutoCloseable {
         return record;
     }
 
-    /** The first record at or behind a position; null when there is none that was applied. */
+    /** Returns the first applied record at or after a position, or null if there is none. */
     @Nullable BatchRecord recordFrom(long position) {
         long applied = sources.progress().appliedPosition();
         if (position >= applied) {
@@ -165,12 +176,15 @@ final class LogReader implements AutoCloseable {
         if (record != null) {
             return record.position() >= position ? record : recordFrom(record.endPosition());
         }
-        long next = recordBehind(position);
+        long next = nextPositionAfter(position);
         return next < 0 ? null : recordFrom(next);
     }
 
-    /** Where to look on behind a hole, or before what is kept; -1 when there is nothing. */
-    private long recordBehind(long position) {
+    /**
+     * Returns the position at which to continue from a position that is in a gap or before the
+     * start of the log, or -1 if there is none.
+     */
+    private long nextPositionAfter(long position) {
         Segment segment = sources.segments().at(position);
         Segment[] all = sources.segments().all();
         long next;
@@ -184,7 +198,7 @@ final class LogReader implements AutoCloseable {
             Chunk chunk = current == null ? null : current.chunkFrom(position);
             next = chunk != null ? chunk.position() : nextBase(all, segment);
         }
-        return next > position ? next : sources.holes().endBehind(position);
+        return next > position ? next : sources.gaps().endAfter(position);
     }
 
     private static long nextBase(Segment[] all, Segment segment) {
@@ -197,10 +211,11 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * The entry of a queue's message, which the index says is at a position; null when it was
-     * trimmed meanwhile.
+     * Returns the message entry at a position taken from a queue's index, or null if it has since
+     * been trimmed.
      *
-     * @throws WaystationException ({@code ERROR}) when it is not there undamaged
+     * @throws WaystationException ({@code ERROR}) if the entry is missing, corrupt or belongs to
+     *     another queue or offset
      */
     @Nullable ByteBuffer message(long position, long queue, long offset) {
         if (!seek(position)) {
@@ -216,7 +231,9 @@ final class LogReader implements AutoCloseable {
         return entry;
     }
 
-    /** The entry at a position of the region, checked to be undamaged and of a kind. */
+    /**
+     * Returns the entry at a position in the current region, after checking its integrity and kind.
+     */
     private ByteBuffer entryAt(long position, int expectedKind) {
         int at = (int) (position - regionPosition);
         int rest = region.limit() - at;
@@ -229,7 +246,8 @@ final class LogReader implements AutoCloseable {
             throw damaged(position);
         }
         ByteBuffer entry = region.slice(at, length);
-        // What comes from memory was checked on its way in.
+        // Only entries from LMDB need a checksum test. The others were verified when they were
+        // appended.
         int kind = isRegionStored ? BatchRecord.kindOfIntactEntry(entry) : entry.get(4);
         if (kind != expectedKind) {
             throw damaged(position);
@@ -237,7 +255,10 @@ final class LogReader implements AutoCloseable {
         return entry;
     }
 
-    /** The entry of a kind that starts at a position of an applied record; null when none does. */
+    /**
+     * Returns the entry of the given kind that starts at a position in an applied record, or null
+     * if there is none.
+     */
     @Nullable ByteBuffer entryOf(int kind, long position) {
         if (position < sources.progress().trimmedPosition()
                 || position >= sources.progress().appliedPosition()) {
@@ -268,12 +289,15 @@ final class LogReader implements AutoCloseable {
         }
     }
 
-    /** The run of a queue in LMDB that covers an offset, or else the first behind it, or null. */
+    /**
+     * Returns a queue's run in LMDB that contains an offset, otherwise the first run after it, or
+     * null if there is neither.
+     */
     @Nullable StoredRun runFrom(long queue, long offset, @Nullable Segment hint) {
         try {
             return searchRun(queue, offset, hint);
         } catch (StoreDamagedException damaged) {
-            // Damage in one segment must not hide a run that another one has.
+            // Damage in one segment must not hide a run in another segment.
             for (Segment segment : sources.segments().all()) {
                 StoredRun run = intactRunAt(segment, queue, offset);
                 if (run != null && offset < run.endOffset()) {
@@ -322,13 +346,15 @@ final class LogReader implements AutoCloseable {
         return current == null ? null : current.runAt(queue, offset);
     }
 
-    /** Where the last run came from. */
+    /**
+     * Returns the segment of the current view, which was searched last, or null if there is none.
+     */
     @Nullable Segment viewedSegment() {
         SegmentView current = view;
         return current == null ? null : current.segment();
     }
 
-    /** A view of a segment as of now; null when it was dropped. */
+    /** Returns an up-to-date view of a segment, or null if the segment has been dropped. */
     @Nullable SegmentView viewOf(Segment segment) {
         return viewOf(segment, sources.segments().end().position() - 1);
     }
@@ -345,7 +371,7 @@ final class LogReader implements AutoCloseable {
     private void releaseBlock() {
         TailBlock current = block;
         if (current != null) {
-            forgetRegion();
+            clearRegion();
             block = null;
             current.close();
         }
@@ -354,14 +380,14 @@ final class LogReader implements AutoCloseable {
     private void releaseView() {
         SegmentView current = view;
         if (current != null) {
-            forgetRegion();
+            clearRegion();
             view = null;
             current.close();
         }
     }
 
-    private void forgetRegion() {
-        region = NOTHING;
+    private void clearRegion() {
+        region = EMPTY;
         regionPosition = 0;
     }
 

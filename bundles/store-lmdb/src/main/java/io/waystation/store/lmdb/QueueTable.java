@@ -7,28 +7,31 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * The queues of a store by number: an open hash table, so that finding one allocates nothing and
- * takes no lock. Thread-safe. Never forgets one.
+ * Maps queue numbers to their indexes. It is an open-addressing hash table, so lookups neither
+ * allocate nor lock. Entries are never removed. Thread-safe.
  */
 final class QueueTable {
-    private static final int FIRST_CAPACITY = 64;
+    private static final int INITIAL_CAPACITY = 64;
 
     private volatile AtomicReferenceArray<LmdbQueueIndex> slots =
-            new AtomicReferenceArray<>(FIRST_CAPACITY);
+            new AtomicReferenceArray<>(INITIAL_CAPACITY);
     private int size;
 
     @Nullable LmdbQueueIndex get(long queue) {
         return find(slots, queue);
     }
 
-    /** The queue's index, made outside of any lock when there is none. */
-    LmdbQueueIndex getOrMake(long queue, LongFunction<LmdbQueueIndex> maker) {
+    /**
+     * Returns a queue's index, creating it if necessary. The factory is called without holding a
+     * lock.
+     */
+    LmdbQueueIndex getOrCreate(long queue, LongFunction<LmdbQueueIndex> factory) {
         LmdbQueueIndex found = get(queue);
-        return found == null ? add(maker.apply(queue)) : found;
+        return found == null ? add(factory.apply(queue)) : found;
     }
 
-    private synchronized LmdbQueueIndex add(LmdbQueueIndex made) {
-        LmdbQueueIndex other = find(slots, made.queue());
+    private synchronized LmdbQueueIndex add(LmdbQueueIndex created) {
+        LmdbQueueIndex other = find(slots, created.queue());
         if (other != null) {
             return other;
         }
@@ -38,8 +41,8 @@ final class QueueTable {
             forEach(index -> put(larger, index));
             slots = larger;
         }
-        put(slots, made);
-        return made;
+        put(slots, created);
+        return created;
     }
 
     void forEach(Consumer<LmdbQueueIndex> action) {

@@ -22,12 +22,15 @@ final class ScrubPass implements StoreScrub {
     private final Deque<StoreScrub> parts = new ArrayDeque<>();
     private final StoreHealth health;
 
-    /** What a clean pass refutes; null if the pass is partial. */
+    /**
+     * The damage recorded before this pass, which a clean pass clears. Null if there was none or
+     * the pass is partial.
+     */
     private @Nullable StoreDamage knownAtStart;
 
     private @Nullable StoreDamagedException firstDamage;
 
-    ScrubPass(Sources sources, StateEnvironment state, Predicate<Segment> isIncluded) {
+    ScrubPass(LogSources sources, StateEnvironment state, Predicate<Segment> isIncluded) {
         health = sources.health();
         knownAtStart = health.damage().orElse(null);
         parts.add(state.scrub());

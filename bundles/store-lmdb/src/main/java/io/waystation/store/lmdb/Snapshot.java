@@ -15,28 +15,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Copies a store while it is written: sealed segments are linked, the state and the segments that
- * are written are copied by LMDB, each as of one moment. The state comes first: segments ahead of
- * it are what a crash can leave, too, and hold the frames that are to be applied to it.
+ * Copies a store while it is being written. Sealed segments are hard-linked, and LMDB makes a
+ * point-in-time copy of the state and of each unsealed segment. The state is copied first, so the
+ * segments may be ahead of it, as after a crash, and contain the frames that remain to be applied.
  */
 final class Snapshot {
     private static final String NEW_SUFFIX = ".new";
 
-    /** Tells that a store is a copy that was never opened: it has no journal yet. */
-    private static final String MARK = "snapshot";
+    /**
+     * The marker file of a snapshot that has never been opened and therefore has no journal yet.
+     */
+    private static final String MARKER_FILE = "snapshot";
 
     private final Segments segments;
     private final StateEnvironment state;
-    private final Upkeep upkeep;
+    private final SegmentMaintenance maintenance;
 
-    Snapshot(Segments segments, StateEnvironment state, Upkeep upkeep) {
+    Snapshot(Segments segments, StateEnvironment state, SegmentMaintenance maintenance) {
         this.segments = segments;
         this.state = state;
-        this.upkeep = upkeep;
+        this.maintenance = maintenance;
     }
 
     void writeTo(Path target) {
-        upkeep.alone(
+        maintenance.runExclusively(
                 () -> {
                     try {
                         write(target);
@@ -47,47 +49,50 @@ final class Snapshot {
                 });
     }
 
-    /** Made aside and renamed: a folder of this name is whole. */
+    /**
+     * Writes the snapshot to a temporary directory and renames it, so that the target is either
+     * absent or complete.
+     */
     private void write(Path target) throws IOException {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString());
         }
-        Path aside = aside(target);
-        Folders.delete(aside);
-        Folders.make(aside);
-        // What the copy of the state knows of may be dropped from the list before it is copied: its
-        // files stay until this has ended.
-        state.copyTo(aside.resolve("state"));
-        segments.copyTo(aside.resolve("segments"));
-        Files.createFile(aside.resolve(MARK));
-        Folders.force(aside);
-        DurableFiles.move(aside, target);
+        Path temporary = temporaryPath(target);
+        Folders.delete(temporary);
+        Folders.make(temporary);
+        // A segment that the copied state lists may be dropped before it is copied, but its files
+        // are not deleted until the snapshot is complete.
+        state.copyTo(temporary.resolve("state"));
+        segments.copyTo(temporary.resolve("segments"));
+        Files.createFile(temporary.resolve(MARKER_FILE));
+        Folders.fsync(temporary);
+        DurableFiles.move(temporary, target);
     }
 
-    private static Path aside(Path target) {
+    private static Path temporaryPath(Path target) {
         return target.resolveSibling(target.getFileName() + NEW_SUFFIX);
     }
 
-    /** Removes one that is not wanted any more, or what a crash has left of it. */
+    /** Deletes a snapshot, including any temporary directory that a crash left behind. */
     static void remove(Path target) {
-        Folders.delete(aside(target));
+        Folders.delete(temporaryPath(target));
         Folders.delete(target);
     }
 
-    /** Whether a folder holds a copy that was never opened. */
-    static boolean isIn(Path folder) {
-        return Files.exists(folder.resolve(MARK));
+    /** Returns whether a directory contains a snapshot that has never been opened. */
+    static boolean isIn(Path directory) {
+        return Files.exists(directory.resolve(MARKER_FILE));
     }
 
-    /** The store has a journal of its own from now on. */
-    static void opened(Path folder) {
+    /** Removes the snapshot marker once the store has its own journal. */
+    static void clearMarker(Path directory) {
         try {
-            if (Files.deleteIfExists(folder.resolve(MARK))) {
-                Folders.force(folder);
+            if (Files.deleteIfExists(directory.resolve(MARKER_FILE))) {
+                Folders.fsync(directory);
             }
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.FATAL, "Cannot delete " + folder.resolve(MARK), failed);
+                    Category.FATAL, "Cannot delete " + directory.resolve(MARKER_FILE), failed);
         }
     }
 }

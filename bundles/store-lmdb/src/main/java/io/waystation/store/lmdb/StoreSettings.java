@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** The {@code store.*} settings of a node, as declared in {@link SettingsCatalog}. */
 record StoreSettings(
-        Flush flush,
+        FlushMode flush,
         int flushIntervalMs,
         long segmentBytes,
         long tailBytes,
@@ -17,7 +17,7 @@ record StoreSettings(
         JournalSettings journal) {
     StoreSettings withFsync() {
         return new StoreSettings(
-                Flush.SYNC,
+                FlushMode.SYNC,
                 flushIntervalMs,
                 segmentBytes,
                 tailBytes,
@@ -28,11 +28,13 @@ record StoreSettings(
     }
 
     /**
-     * @param values by key; what is absent has its default
+     * Parses the settings.
+     *
+     * @param values the values by key; an absent key has its default value
      */
     static StoreSettings of(Map<String, ? extends Object> values) {
         return new StoreSettings(
-                Flush.of((String) value(values, "store.flush")),
+                FlushMode.of((String) value(values, "store.flush")),
                 (int) number(values, "store.flush.intervalMs"),
                 number(values, "store.segment.bytes"),
                 number(values, "store.tail.bytes"),

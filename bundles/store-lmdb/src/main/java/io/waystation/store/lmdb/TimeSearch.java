@@ -7,17 +7,20 @@ import io.waystation.store.lmdb.segment.SegmentView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records by store time, which never goes down along the log: the list of segments, then the
- * marks in one of them, then the records behind a mark.
+ * Finds records by store time, which never decreases along the log. A search selects a segment,
+ * then a time mark in that segment, and then scans the records after the mark.
  */
 final class TimeSearch {
-    private final Sources sources;
+    private final LogSources sources;
 
-    TimeSearch(Sources sources) {
+    TimeSearch(LogSources sources) {
         this.sources = sources;
     }
 
-    /** The position of the first applied record stored at or after a time; -1 if none is. */
+    /**
+     * Returns the position of the first applied record stored at or after a time, or -1 if there is
+     * none.
+     */
     long positionAt(long timeMs) {
         try (LogReader reader = new LogReader(sources)) {
             BatchRecord record = reader.recordFrom(startBefore(reader, timeMs));
@@ -28,7 +31,9 @@ final class TimeSearch {
         }
     }
 
-    /** Somewhere before the record, not far. */
+    /**
+     * Returns a position shortly before the first record with the given time, from which to scan.
+     */
     private long startBefore(LogReader reader, long timeMs) {
         long inMemory = sources.tail().positionBefore(timeMs);
         if (inMemory >= 0) {

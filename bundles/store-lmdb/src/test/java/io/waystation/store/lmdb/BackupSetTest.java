@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The manifest of a whole backup, its permissions, and backups without a master. */
+/** Tests the manifest of a backup set, its file permissions, and backups taken without a master. */
 final class BackupSetTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
     private static final List<GroupName> GROUPS = List.of(new GroupName("g1"), new GroupName("g2"));
@@ -40,14 +40,14 @@ final class BackupSetTest {
     private final Path set;
     private final Path manifest;
     private final GroupStore store;
-    private final Feed feed;
+    private final StoreFeeder feed;
 
     BackupSetTest(@TempDir Path root) {
         this.root = root;
         set = root.resolve("backups/monday");
         manifest = set.resolve("backup.manifest");
-        store = CutWriter.open(root.resolve("store"), "async", LmdbGroupStore.JOURNAL_ON_DISK);
-        feed = new Feed(store);
+        store = PowerCutWriter.open(root.resolve("store"), "async", LmdbGroupStore.JOURNAL_ON_DISK);
+        feed = new StoreFeeder(store);
         feed.message(QUEUE, "committed");
         feed.commit();
     }
@@ -73,19 +73,19 @@ final class BackupSetTest {
     }
 
     @Test
-    void theLossOfAnyFileOrGroupIsFound() throws IOException {
+    void detectsLossOfAnyFileOrGroup() throws IOException {
         writeSet();
-        Path aside = root.resolve("aside");
+        Path moved = root.resolve("aside");
         for (Path path : contents()) {
-            Files.move(path, aside);
+            Files.move(path, moved);
             assertThrows(WaystationException.class, this::verify, path::toString);
-            Files.move(aside, path);
+            Files.move(moved, path);
         }
         verify();
     }
 
     @Test
-    void aPartialCopyIsNotTakenForABackupOfAnEarlierRelease() throws IOException {
+    void doesNotMistakePartialCopyForBackupOfEarlierRelease() throws IOException {
         writeSet();
         Folders.delete(set.resolve("g2"));
         Files.delete(manifest);
@@ -93,7 +93,7 @@ final class BackupSetTest {
     }
 
     @Test
-    void partsOfAnotherBackupAreFound() throws IOException {
+    void detectsFilesFromAnotherBackup() throws IOException {
         writeSet();
         writeSettings();
         assertRefused("settings.bin is corrupt or belongs to another backup");
@@ -107,7 +107,7 @@ final class BackupSetTest {
     }
 
     @Test
-    void aDamagedManifestIsFound() throws IOException {
+    void detectsDamagedManifest() throws IOException {
         writeSet();
         String text = Files.readString(manifest);
         for (String damaged :

@@ -25,12 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Backups: what they hold, what verifying finds, what restoring gives back. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/** Tests the creation, verification and restore of a group's backup. */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class BackupTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
 
-    /** More than a segment of {@link CutWriter}'s holds. */
+    /** Enough messages to fill more than one segment with {@link PowerCutWriter}'s settings. */
     private static final int MESSAGES = 3000;
 
     private static final String TEXT = "a message of the backup ".repeat(30);
@@ -38,85 +38,89 @@ final class BackupTest {
             new BackupOrigin(
                     new NodeId("node-7"), new GroupName("g"), "single", 1_700_000_000_123L);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private GroupStore open(Path store) {
-        return CutWriter.open(store, "async", LmdbGroupStore.JOURNAL_ON_DISK);
+        return PowerCutWriter.open(store, "async", LmdbGroupStore.JOURNAL_ON_DISK);
     }
 
     private static void write(GroupStore store, int from, int to) {
-        Feed feed = new Feed(store);
+        StoreFeeder feed = new StoreFeeder(store);
         for (int i = from; i < to; i++) {
             feed.message(QUEUE, TEXT + i);
             feed.put("last", Integer.toString(i)).commit();
         }
     }
 
-    /** Writes, backs up, and writes on. */
-    private BackupSummary make(Path backup) {
-        try (GroupStore store = open(folder.resolve("group"))) {
+    /** Writes messages, takes a backup, and then writes more messages. */
+    private BackupSummary createBackup(Path backup) {
+        try (GroupStore store = open(directory.resolve("group"))) {
             write(store, 0, MESSAGES);
-            List<Long> heard = new ArrayList<>();
-            BackupSummary made = store.backup(backup, ORIGIN, (bytes, total) -> heard.add(total));
-            assertEquals(store.status().appliedPosition(), made.position());
+            List<Long> reportedTotals = new ArrayList<>();
+            BackupSummary summary =
+                    store.backup(backup, ORIGIN, (bytes, total) -> reportedTotals.add(total));
+            assertEquals(store.status().appliedPosition(), summary.position());
             assertTrue(
-                    heard.stream()
+                    reportedTotals.stream()
                             .dropWhile(total -> total == 0)
-                            .allMatch(total -> total == made.bytes()),
-                    heard::toString);
+                            .allMatch(total -> total == summary.bytes()),
+                    reportedTotals::toString);
             write(store, MESSAGES, MESSAGES + 10);
-            return made;
+            return summary;
         }
     }
 
     @Test
-    void restoredItIsTheStoreOfThatMoment() throws IOException {
-        Path backup = folder.resolve("backup");
-        BackupSummary made = make(backup);
-        Path store = folder.resolve("group");
-        assertTrue(Folders.list(store.resolve("segments")).size() > 1, "one segment says little");
+    void restoresStoreAsOfBackupTime() throws IOException {
+        Path backup = directory.resolve("backup");
+        BackupSummary summary = createBackup(backup);
+        Path store = directory.resolve("group");
+        assertTrue(
+                Folders.list(store.resolve("segments")).size() > 1,
+                "the test needs several segments");
         assertTrue(
                 Folders.list(store).stream().noneMatch(path -> path.toString().contains("backup")));
         Folders.delete(store);
 
-        Backup found = Backup.in(folder.resolve("backup")).getFirst();
+        Backup found = Backup.in(directory.resolve("backup")).getFirst();
         assertEquals(ORIGIN, found.origin());
-        assertEquals(made, new BackupSummary(found.position(), found.files(), found.bytes()));
+        assertEquals(summary, new BackupSummary(found.position(), found.files(), found.bytes()));
         assertEquals(MESSAGES, found.verify());
         found.restoreTo(store, false);
         try (GroupStore restored = open(store)) {
-            Feed.applyRest(restored);
-            assertEquals(made.position(), restored.status().appliedPosition());
-            List<String> messages = Reads.queue(restored, QUEUE, 0);
+            StoreFeeder.applyRemaining(restored);
+            assertEquals(summary.position(), restored.status().appliedPosition());
+            List<String> messages = StoreReads.queue(restored, QUEUE, 0);
             assertEquals(MESSAGES, messages.size());
             assertEquals((MESSAGES - 1) + "=" + TEXT + (MESSAGES - 1), messages.getLast());
-            assertEquals(Integer.toString(MESSAGES - 1), Reads.state(restored, "last"));
+            assertEquals(Integer.toString(MESSAGES - 1), StoreReads.state(restored, "last"));
             write(restored, MESSAGES, MESSAGES + 1);
         }
-        assertEquals(MESSAGES, found.verify(), "using what was restored leaves the backup alone");
+        assertEquals(
+                MESSAGES, found.verify(), "writes to the restored store do not change the backup");
         assertThrows(WaystationException.class, () -> found.restoreTo(store, false));
         found.restoreTo(store, true);
         try (GroupStore again = open(store)) {
-            Feed.applyRest(again);
-            assertEquals(MESSAGES, Reads.queue(again, QUEUE, 0).size());
+            StoreFeeder.applyRemaining(again);
+            assertEquals(MESSAGES, StoreReads.queue(again, QUEUE, 0).size());
         }
-        assertEquals(List.of(backup, store), Folders.list(folder));
+        assertEquals(List.of(backup, store), Folders.list(directory));
     }
 
     @Test
     void anIncrementalBackupSharesSealedSegmentsAndOutlivesItsBase() throws IOException {
-        Path base = folder.resolve("base");
-        Path next = folder.resolve("next");
-        try (GroupStore store = open(folder.resolve("group"))) {
+        Path base = directory.resolve("base");
+        Path next = directory.resolve("next");
+        try (GroupStore store = open(directory.resolve("group"))) {
             write(store, 0, MESSAGES);
         }
-        try (GroupStore store = open(folder.resolve("group"))) {
+        try (GroupStore store = open(directory.resolve("group"))) {
             store.backup(base, ORIGIN, (bytes, total) -> {});
             write(store, MESSAGES, MESSAGES + 10);
             long[] copied = {0};
-            BackupSummary made =
+            BackupSummary summary =
                     store.backup(next, base, ORIGIN, (bytes, total) -> copied[0] = bytes);
-            assertTrue(copied[0] < made.bytes() - (1 << 20), () -> copied[0] + " of " + made);
+            assertTrue(copied[0] < summary.bytes() - (1 << 20), () -> copied[0] + " of " + summary);
         }
         Path oldest = Folders.list(next.resolve("segments")).getFirst().resolve("data.mdb");
         assertTrue(Files.isSameFile(oldest, base.resolve(next.relativize(oldest))));
@@ -125,23 +129,23 @@ final class BackupTest {
     }
 
     @Test
-    void aRestoreThatWasCutShortDoesNotBeginEmpty() throws IOException {
-        make(folder.resolve("backup"));
-        Path store = folder.resolve("group");
-        Path old = folder.resolve("group.replaced");
+    void refusesToOpenEmptyAfterInterruptedRestore() throws IOException {
+        createBackup(directory.resolve("backup"));
+        Path store = directory.resolve("group");
+        Path old = directory.resolve("group.replaced");
         Files.move(store, old);
         WaystationException refused =
                 assertThrows(WaystationException.class, () -> open(store).close());
         assertTrue(String.valueOf(refused.getMessage()).contains("stays in " + old));
-        Backup.in(folder.resolve("backup")).getFirst().restoreTo(store, false);
+        Backup.in(directory.resolve("backup")).getFirst().restoreTo(store, false);
         assertFalse(Files.exists(old));
         open(store).close();
     }
 
     @Test
-    void verifyingFindsAFlippedBitInAnyFile() throws IOException {
-        Path backup = folder.resolve("backup");
-        make(backup);
+    void verificationDetectsFlippedBitInAnyFile() throws IOException {
+        Path backup = directory.resolve("backup");
+        createBackup(backup);
         for (Path file : files(backup)) {
             if (Files.size(file) == 0) {
                 continue;
@@ -150,28 +154,30 @@ final class BackupTest {
             byte[] damaged = bytes.clone();
             damaged[bytes.length * 2 / 3] ^= 0x10;
             Files.write(file, damaged);
-            assertTrue(refusal(backup).contains(file.toString()), () -> file + " is not named");
+            assertTrue(
+                    verificationError(backup).contains(file.toString()),
+                    () -> file + " is not named");
             Files.write(file, bytes);
         }
         assertEquals(MESSAGES, Backup.in(backup).getFirst().verify());
     }
 
     @Test
-    void verifyingFindsWhatIsMissingAndWhatDoesNotBelong() throws IOException {
-        Path backup = folder.resolve("backup");
-        make(backup);
-        Path stranger = Files.createFile(backup.resolve("segments").resolve("stranger"));
-        assertTrue(refusal(backup).contains(stranger + " does not belong"));
-        Files.delete(stranger);
+    void verificationDetectsMissingAndExtraFiles() throws IOException {
+        Path backup = directory.resolve("backup");
+        createBackup(backup);
+        Path extraFile = Files.createFile(backup.resolve("segments").resolve("stranger"));
+        assertTrue(verificationError(backup).contains(extraFile + " does not belong"));
+        Files.delete(extraFile);
         Path state = backup.resolve("state").resolve("data.mdb");
-        Files.move(state, folder.resolve("moved"));
-        assertTrue(refusal(backup).contains(state + " is missing"));
-        Files.move(folder.resolve("moved"), state);
+        Files.move(state, directory.resolve("moved"));
+        assertTrue(verificationError(backup).contains(state + " is missing"));
+        Files.move(directory.resolve("moved"), state);
         Files.delete(backup.resolve("manifest"));
-        assertTrue(refusal(folder.resolve("backup")).contains("no complete backup"));
+        assertTrue(verificationError(directory.resolve("backup")).contains("no complete backup"));
     }
 
-    private static String refusal(Path backup) {
+    private static String verificationError(Path backup) {
         WaystationException refused =
                 assertThrows(
                         WaystationException.class, () -> Backup.in(backup).getFirst().verify());
@@ -179,14 +185,14 @@ final class BackupTest {
     }
 
     @Test
-    void takesAFolderOfItsOwnOnly() throws IOException {
-        Path backup = Files.createDirectory(folder.resolve("backup"));
-        make(backup);
+    void requiresEmptyTargetAndCopiesAllFiles() throws IOException {
+        Path backup = Files.createDirectory(directory.resolve("backup"));
+        createBackup(backup);
         for (Path file : files(backup)) {
             assertEquals(1, Files.getAttribute(file, "unix:nlink"), () -> file + " is a link");
         }
         List<Path> before = files(backup);
-        try (GroupStore store = open(folder.resolve("group"))) {
+        try (GroupStore store = open(directory.resolve("group"))) {
             assertThrows(
                     WaystationException.class,
                     () -> store.backup(backup, ORIGIN, (bytes, total) -> {}));
@@ -194,8 +200,8 @@ final class BackupTest {
         assertEquals(before, files(backup));
     }
 
-    private static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
+    private static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
             return all.filter(Files::isRegularFile).sorted().toList();
         }
     }

@@ -24,10 +24,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Readers beside a writer, while segments are begun, sealed and dropped and memory is used again:
- * everything that is read is what was written. A reader of freed memory would end the process.
+ * Runs readers concurrently with a writer while segments are created, sealed and dropped and memory
+ * is reused, and checks that every read returns the written data. A read of freed memory would
+ * crash the JVM.
  */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class ConcurrencyTest {
     private static final int QUEUES = 4;
     private static final int READERS = 3;
@@ -42,18 +43,18 @@ final class ConcurrencyTest {
                     "store.lmdb.intervalMs", "10",
                     "store.tail.bytes", "4194304");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private final AtomicInteger readsOfSegments = new AtomicInteger();
-    private volatile boolean isOver;
+    private final AtomicInteger segmentReads = new AtomicInteger();
+    private volatile boolean stopped;
 
     private GroupStore open(Path path) {
         return LmdbGroupStore.open(new GroupName("busy"), path, StoreSettings.of(TINY));
     }
 
     @Test
-    void readersSeeWhatWasWrittenWhileSegmentsComeAndGo() throws Exception {
-        try (GroupStore store = open(folder.resolve("group"))) {
+    void readsStayCorrectWhileSegmentsRollAndDrop() throws Exception {
+        try (GroupStore store = open(directory.resolve("group"))) {
             List<Thread> readers = new ArrayList<>();
             for (int i = 0; i < READERS; i++) {
                 long seed = i;
@@ -61,9 +62,10 @@ final class ConcurrencyTest {
             }
             Thread copier = start(() -> copy(store));
             write(store);
-            // Nothing stays in memory for ever.
-            RetentionTest.await(() -> readsOfSegments.get() > 100 || failure.get() != null);
-            isOver = true;
+            // All messages are eventually evicted from memory, so the readers must reach the
+            // segments.
+            RetentionTest.await(() -> segmentReads.get() > 100 || failure.get() != null);
+            stopped = true;
             copier.join();
             for (Thread reader : readers) {
                 reader.join();
@@ -88,7 +90,7 @@ final class ConcurrencyTest {
     }
 
     private void write(GroupStore store) {
-        Feed feed = new Feed(store);
+        StoreFeeder feed = new StoreFeeder(store);
         for (int i = 0; i < FRAMES && failure.get() == null; i++) {
             for (int j = 0; j < 3; j++) {
                 int q = (i + j) % QUEUES;
@@ -103,7 +105,10 @@ final class ConcurrencyTest {
         }
     }
 
-    /** A body that tells its queue, and whose every part depends on one number in it. */
+    /**
+     * Returns a body that identifies its queue and whose remaining bytes all derive from the given
+     * number.
+     */
     private static ByteBuffer body(long queue, long number) {
         ByteBuffer body = ByteBuffer.allocate(BODY_BYTES);
         body.putLong(queue).putLong(number);
@@ -114,7 +119,7 @@ final class ConcurrencyTest {
     }
 
     private void readAll(GroupStore store, Random random) {
-        while (!isOver) {
+        while (!stopped) {
             long queue = MessageEntry.queue(1, random.nextInt(QUEUES));
             QueueIndex index = store.queue(queue);
             long min = index.minOffset();
@@ -122,12 +127,12 @@ final class ConcurrencyTest {
             if (next > min) {
                 long from = min + random.nextLong(next - min);
                 if (!index.isInMemory(from)) {
-                    readsOfSegments.incrementAndGet();
+                    segmentReads.incrementAndGet();
                 }
                 index.read(
                         from,
                         new Limits(32, 1 << 20, 100),
-                        Reads.ALL_TAGS,
+                        StoreReads.ALL_TAGS,
                         (offset, message) -> check(queue, message));
             }
             store.finder().byKey(random.nextInt(FRAMES), 0, Long.MAX_VALUE, position -> true);
@@ -142,15 +147,15 @@ final class ConcurrencyTest {
     }
 
     private void copy(GroupStore store) {
-        for (int i = 0; !isOver && i < 3; i++) {
-            String frames = Reads.state(store, "frames");
+        for (int i = 0; !stopped && i < 3; i++) {
+            String frames = StoreReads.state(store, "frames");
             long known = frames == null ? 0 : Long.parseLong(frames);
-            Path copy = folder.resolve("copy" + i);
+            Path copy = directory.resolve("copy" + i);
             store.snapshot(copy);
             try (GroupStore restored = open(copy)) {
-                String held = Reads.state(restored, "frames");
+                String held = StoreReads.state(restored, "frames");
                 assertTrue(held == null ? known == 0 : Long.parseLong(held) >= known);
-                Feed.applyRest(restored);
+                StoreFeeder.applyRemaining(restored);
                 for (int q = 0; q < QUEUES; q++) {
                     long queue = MessageEntry.queue(1, q);
                     QueueIndex index = restored.queue(queue);
@@ -159,7 +164,7 @@ final class ConcurrencyTest {
                                 index.read(
                                                 at,
                                                 new Limits(100, 1 << 20, 100),
-                                                Reads.ALL_TAGS,
+                                                StoreReads.ALL_TAGS,
                                                 (offset, message) -> check(queue, message))
                                         .nextOffset();
                     }

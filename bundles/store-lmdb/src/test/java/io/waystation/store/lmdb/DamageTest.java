@@ -29,24 +29,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** A flipped bit or a cut file: a clear error for what it hit, and nothing wrong is served. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/**
+ * Tests that a flipped bit or a truncated file causes a clear error for the affected data, and that
+ * corrupt data is never served.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class DamageTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
     private static final long OTHER = MessageEntry.queue(1, 1);
     private static final int TAGS = 0x5EED_BEEF;
     private static final int MESSAGES = 40;
-    private static final int HIT = 17;
+    private static final int DAMAGED = 17;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<Long> positions = new ArrayList<>();
 
     @BeforeEach
     void write() {
         try (GroupStore store = open()) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             for (int i = 0; i < MESSAGES; i++) {
-                positions.add(feed.message(QUEUE, TAGS, Feed.bytes(body(i)), keyOf(i)));
+                positions.add(feed.message(QUEUE, TAGS, StoreFeeder.bytes(body(i)), keyOf(i)));
                 feed.message(OTHER, "other " + i);
                 feed.put("state" + i, "value of " + i).commit();
             }
@@ -61,152 +64,157 @@ final class DamageTest {
         return 0x1234_5678_0000_0000L + i;
     }
 
-    /** All goes to LMDB at once when it is closed: what its files hold depends on no time. */
+    /**
+     * Opens the store with a long flush interval. All data is then flushed to LMDB on close, so the
+     * file content does not depend on timing.
+     */
     private GroupStore open() {
         return LmdbGroupStore.open(
                 new GroupName("damage"),
-                folder.resolve("group"),
+                directory.resolve("group"),
                 StoreSettings.of(Map.of("store.lmdb.intervalMs", "600000")));
     }
 
     @Test
     void refusesToServeADamagedMessage() throws IOException {
-        flip(body(HIT).getBytes(StandardCharsets.UTF_8), 9);
+        flip(body(DAMAGED).getBytes(StandardCharsets.UTF_8), 9);
         try (GroupStore store = open()) {
-            refuses(() -> Reads.queue(store, QUEUE, HIT));
-            refuses(() -> Reads.at(store, positions.get(HIT)));
-            refuses(() -> store.log().read(HIT + 1));
-            assertEquals(MESSAGES - HIT - 1, Reads.queue(store, QUEUE, HIT + 1).size());
-            assertEquals(MESSAGES, Reads.queue(store, OTHER, 0).size());
+            assertReadFails(() -> StoreReads.queue(store, QUEUE, DAMAGED));
+            assertReadFails(() -> StoreReads.at(store, positions.get(DAMAGED)));
+            assertReadFails(() -> store.log().read(DAMAGED + 1));
+            assertEquals(
+                    MESSAGES - DAMAGED - 1, StoreReads.queue(store, QUEUE, DAMAGED + 1).size());
+            assertEquals(MESSAGES, StoreReads.queue(store, OTHER, 0).size());
         }
     }
 
     @Test
     void everyKindOfReadRecordsTheDamage() throws IOException {
-        flip(body(HIT).getBytes(StandardCharsets.UTF_8), 9);
+        flip(body(DAMAGED).getBytes(StandardCharsets.UTF_8), 9);
         try (GroupStore store = open()) {
             assertTrue(store.damage().isEmpty());
             List<Executable> reads =
                     List.of(
-                            () -> Reads.queue(store, QUEUE, HIT),
-                            () -> Reads.at(store, positions.get(HIT)),
+                            () -> StoreReads.queue(store, QUEUE, DAMAGED),
+                            () -> StoreReads.at(store, positions.get(DAMAGED)),
                             () ->
                                     store.finder()
                                             .entryAt(
-                                                    positions.get(HIT),
+                                                    positions.get(DAMAGED),
                                                     EntryKind.MESSAGE,
                                                     body -> {}),
-                            () -> store.log().read(HIT + 1));
+                            () -> store.log().read(DAMAGED + 1));
             for (int i = 0; i < reads.size(); i++) {
-                refuses(reads.get(i));
+                assertReadFails(reads.get(i));
                 assertEquals(i + 1, store.damage().orElseThrow().failedReads());
             }
         }
     }
 
     @Test
-    void namesSegmentAndPosition() throws IOException {
-        flip(body(HIT).getBytes(StandardCharsets.UTF_8), 9);
+    void errorNamesSegmentAndPosition() throws IOException {
+        flip(body(DAMAGED).getBytes(StandardCharsets.UTF_8), 9);
         try (GroupStore store = open()) {
-            WaystationException refused = refuses(() -> Reads.at(store, positions.get(HIT)));
+            WaystationException refused =
+                    assertReadFails(() -> StoreReads.at(store, positions.get(DAMAGED)));
 
-            assertTrue(String.valueOf(refused.getMessage()).contains("" + positions.get(HIT)));
+            assertTrue(String.valueOf(refused.getMessage()).contains("" + positions.get(DAMAGED)));
             assertTrue(String.valueOf(refused.getMessage()).contains("segments"));
         }
     }
 
     @Test
-    void noticesADamagedHeaderOfARecord() throws IOException {
-        // The record's position: its header, not its entries, is hit.
-        long record = positions.get(HIT) - 48;
+    void detectsDamagedRecordHeader() throws IOException {
+        // Corrupt the position field in the record's header, and leave its entries intact.
+        long record = positions.get(DAMAGED) - 48;
         flip(ByteBuffer.allocate(8).putLong(record).array(), 3);
         try (GroupStore store = open()) {
-            refuses(() -> store.log().read(HIT + 1));
-            refuses(() -> Reads.at(store, positions.get(HIT)));
+            assertReadFails(() -> store.log().read(DAMAGED + 1));
+            assertReadFails(() -> StoreReads.at(store, positions.get(DAMAGED)));
         }
     }
 
     @Test
-    void noticesADamagedIndexOfAQueue() throws IOException {
-        byte[] entry = ByteBuffer.allocate(12).putLong(positions.get(HIT)).putInt(TAGS).array();
+    void detectsDamagedQueueIndex() throws IOException {
+        byte[] entry = ByteBuffer.allocate(12).putLong(positions.get(DAMAGED)).putInt(TAGS).array();
         for (int bit : new int[] {2, 61, 66, 95}) {
             flip(entry, bit);
             try (GroupStore store = open()) {
-                refuses(() -> Reads.queue(store, QUEUE, HIT));
-                assertEquals(body(HIT), Reads.at(store, positions.get(HIT)));
-                assertEquals(MESSAGES, Reads.queue(store, OTHER, 0).size());
+                assertReadFails(() -> StoreReads.queue(store, QUEUE, DAMAGED));
+                assertEquals(body(DAMAGED), StoreReads.at(store, positions.get(DAMAGED)));
+                assertEquals(MESSAGES, StoreReads.queue(store, OTHER, 0).size());
             }
-            flipBack();
+            toggleBits();
         }
     }
 
     @Test
-    void noticesADamagedKey() throws IOException {
+    void detectsDamagedKeyIndex() throws IOException {
         byte[] entry =
                 ByteBuffer.allocate(12)
-                        .putInt(KeyList.shortened(keyOf(HIT)))
-                        .putLong(positions.get(HIT))
+                        .putInt(KeyList.fold(keyOf(DAMAGED)))
+                        .putLong(positions.get(DAMAGED))
                         .array();
         flip(entry, 5);
         try (GroupStore store = open()) {
-            refuses(() -> Reads.key(store, keyOf(HIT), 0, Long.MAX_VALUE));
+            assertReadFails(() -> StoreReads.key(store, keyOf(DAMAGED), 0, Long.MAX_VALUE));
         }
     }
 
     @Test
-    void noticesDamagedState() throws IOException {
-        file = folder.resolve("group").resolve("state").resolve("data.mdb");
+    void detectsDamagedState() throws IOException {
+        file = directory.resolve("group").resolve("state").resolve("data.mdb");
         flip("value of 17".getBytes(StandardCharsets.UTF_8), 12);
         try (GroupStore store = open()) {
-            refuses(() -> Reads.state(store, "state17"));
-            assertEquals("value of 16", Reads.state(store, "state16"));
+            assertReadFails(() -> StoreReads.state(store, "state17"));
+            assertEquals("value of 16", StoreReads.state(store, "state16"));
         }
     }
 
     @Test
     void keepsServingAfterDamage() throws IOException {
-        flip(body(HIT).getBytes(StandardCharsets.UTF_8), 9);
+        flip(body(DAMAGED).getBytes(StandardCharsets.UTF_8), 9);
         try (GroupStore store = open()) {
-            refuses(() -> Reads.queue(store, QUEUE, HIT));
-            Feed feed = new Feed(store);
+            assertReadFails(() -> StoreReads.queue(store, QUEUE, DAMAGED));
+            StoreFeeder feed = new StoreFeeder(store);
             feed.message(QUEUE, "later");
             LogFrame frame = feed.append();
             feed.apply(frame);
-            assertEquals(List.of(MESSAGES + "=later"), Reads.queue(store, QUEUE, MESSAGES));
+            assertEquals(List.of(MESSAGES + "=later"), StoreReads.queue(store, QUEUE, MESSAGES));
         }
     }
 
     @Test
-    void refusesToOpenACutFile() throws IOException {
-        Path group = folder.resolve("group");
-        for (Path cut :
+    void refusesToOpenTruncatedFile() throws IOException {
+        Path group = directory.resolve("group");
+        for (Path environment :
                 List.of(group.resolve("state"), group.resolve("segments/0000000000000000"))) {
-            Path data = cut.resolve("data.mdb");
+            Path data = environment.resolve("data.mdb");
             byte[] all = Files.readAllBytes(data);
             for (int i = 1; i < 20; i++) {
                 Files.write(data, Arrays.copyOf(all, all.length * i / 20));
                 WaystationException refused =
                         assertThrows(WaystationException.class, () -> open().close());
                 String message = String.valueOf(refused.getMessage());
-                assertTrue(message.contains(cut.toString()), message);
+                assertTrue(message.contains(environment.toString()), message);
             }
             Files.write(data, all);
         }
         try (GroupStore store = open()) {
-            assertEquals(MESSAGES, Reads.queue(store, QUEUE, 0).size());
-            assertEquals("value of 16", Reads.state(store, "state16"));
+            assertEquals(MESSAGES, StoreReads.queue(store, QUEUE, 0).size());
+            assertEquals("value of 16", StoreReads.state(store, "state16"));
         }
     }
 
     @Test
-    void goesOnBesideACutSegment() throws IOException {
-        Path group = folder.resolve("sealed");
+    void keepsWorkingWithTruncatedSealedSegment() throws IOException {
+        Path group = directory.resolve("sealed");
         StoreSettings small =
                 StoreSettings.of(
                         Map.of("store.segment.bytes", "1048576", "store.lmdb.bytes", "65536"));
         GroupName name = new GroupName("damage");
         try (LmdbGroupStore store = LmdbGroupStore.open(name, group, small)) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             for (int i = 0; i < 20; i++) {
                 feed.message(QUEUE, i + "x".repeat(100_000));
                 feed.commit();
@@ -220,18 +228,18 @@ final class DamageTest {
         Path data = group.resolve("segments/0000000000000000/data.mdb");
         Files.write(data, Arrays.copyOf(Files.readAllBytes(data), 300_000));
         try (LmdbGroupStore store = LmdbGroupStore.open(name, group, small)) {
-            WaystationException refused = refuses(() -> Reads.queue(store, QUEUE, 0));
+            WaystationException refused = assertReadFails(() -> StoreReads.queue(store, QUEUE, 0));
             assertTrue(
                     String.valueOf(refused.getMessage()).contains(data + " is damaged: truncated"));
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             long later = feed.message(QUEUE, "later");
             feed.commit();
-            assertEquals("later", Reads.at(store, later));
+            assertEquals("later", StoreReads.at(store, later));
             assertEquals(21, store.queue(QUEUE).nextOffset());
         }
     }
 
-    private static WaystationException refuses(Executable read) {
+    private static WaystationException assertReadFails(Executable read) {
         WaystationException refused = assertThrows(WaystationException.class, read);
         assertEquals(Category.ERROR, refused.category(), refused.getMessage());
         return refused;
@@ -241,11 +249,12 @@ final class DamageTest {
     private final List<Long> flipped = new ArrayList<>();
     private int flippedMask;
 
-    /** Flips a bit of every place in the file where these bytes stand. */
+    /** Flips a bit in every occurrence of a byte pattern in the file. */
     private void flip(byte[] pattern, int bit) throws IOException {
         if (file.toString().isEmpty()) {
             file =
-                    folder.resolve("group")
+                    directory
+                            .resolve("group")
                             .resolve("segments")
                             .resolve("0000000000000000")
                             .resolve("data.mdb");
@@ -259,10 +268,10 @@ final class DamageTest {
             }
         }
         assertTrue(!flipped.isEmpty(), "nothing to damage");
-        flipBack();
+        toggleBits();
     }
 
-    private void flipBack() throws IOException {
+    private void toggleBits() throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             for (long at : flipped) {
                 bytes.seek(at);

@@ -33,16 +33,14 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/**
- * A disk that fills up under a store, on a small file system of its own; needs root to mount it.
- */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/** Tests a store whose disk fills up. The test mounts a small file system, which requires root. */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class DiskFullTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
     private static final int DISK_MIB = 48;
-    private static final long WAIT_NS_MAX = 180_000_000_000L;
+    private static final long TIMEOUT_NS = 180_000_000_000L;
 
-    /** So small that each flush begins a segment. */
+    /** A segment size so small that each flush starts a new segment. */
     private static final int SMALL_SEGMENT_BYTES = 1 << 20;
 
     private static final int SEGMENT_BYTES = 64 << 20;
@@ -57,13 +55,13 @@ final class DiskFullTest {
                     "store.journal.bytesMax", "8388608",
                     "store.journal.diskReserveBytes", "0");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private Path disk;
     private boolean isMounted;
 
     @BeforeEach
     void mount() throws Exception {
-        disk = Files.createDirectory(folder.resolve("disk"));
+        disk = Files.createDirectory(directory.resolve("disk"));
         isMounted =
                 run(
                         "mount",
@@ -105,10 +103,10 @@ final class DiskFullTest {
 
     @ParameterizedTest
     @ValueSource(ints = {SEGMENT_BYTES, SMALL_SEGMENT_BYTES})
-    void goesOnByItselfWhenThereIsSpaceAgain(int segmentBytes) throws IOException {
+    void resumesAutomaticallyWhenSpaceIsFreed(int segmentBytes) throws IOException {
         int written;
         try (GroupStore store = open(segmentBytes)) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             written = append(store, feed, 0, 2000);
             await(() -> store.status().storedPosition() > 0);
             Path ballast = disk.resolve("ballast");
@@ -116,18 +114,18 @@ final class DiskFullTest {
 
             written = appendUntilRefused(store, feed, written);
 
-            // LMDB's thread may find out later than the journal.
+            // The flusher may hit the full disk later than the journal does.
             await(() -> store.status().isDiskFull());
             check(store, written);
             Files.delete(ballast);
             await(() -> !store.status().isDiskFull());
             await(() -> store.status().storedPosition() == store.status().appliedPosition());
-            feed = new Feed(store);
+            feed = new StoreFeeder(store);
             written = append(store, feed, written, written + 100);
             check(store, written);
         }
         try (GroupStore store = open(segmentBytes)) {
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
             check(store, written);
             assertFalse(store.status().isDiskFull());
         }
@@ -137,23 +135,23 @@ final class DiskFullTest {
     void opensOnAFullDisk() throws IOException {
         int written;
         try (GroupStore store = open(SEGMENT_BYTES)) {
-            written = append(store, new Feed(store), 0, 2000);
+            written = append(store, new StoreFeeder(store), 0, 2000);
         }
         Path ballast = disk.resolve("ballast");
         fill(ballast);
         try (GroupStore store = open(SEGMENT_BYTES)) {
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
             check(store, written);
         }
         Files.delete(ballast);
         try (GroupStore store = open(SEGMENT_BYTES)) {
-            Feed.applyRest(store);
-            written = append(store, new Feed(store), written, written + 100);
+            StoreFeeder.applyRemaining(store);
+            written = append(store, new StoreFeeder(store), written, written + 100);
             check(store, written);
         }
     }
 
-    private static int append(GroupStore store, Feed feed, int from, int to) {
+    private static int append(GroupStore store, StoreFeeder feed, int from, int to) {
         for (int i = from; i < to; i++) {
             feed.message(QUEUE, body(i));
             feed.commit();
@@ -166,8 +164,11 @@ final class DiskFullTest {
         return i + " " + "x".repeat(1000);
     }
 
-    /** Appends, with pauses for LMDB to see the full disk, until the journal has no room either. */
-    private static int appendUntilRefused(GroupStore store, Feed feed, int from) {
+    /**
+     * Appends messages until the journal rejects one for lack of space, and returns the total
+     * number written.
+     */
+    private static int appendUntilRefused(GroupStore store, StoreFeeder feed, int from) {
         for (int i = from; i < 1_000_000; i++) {
             feed.message(QUEUE, body(i));
             LogFrame frame = feed.frame();
@@ -183,14 +184,14 @@ final class DiskFullTest {
     }
 
     private static void check(GroupStore store, int count) {
-        List<String> found = Reads.queue(store, QUEUE, 0);
+        List<String> found = StoreReads.queue(store, QUEUE, 0);
         assertEquals(count, found.size());
         for (int i = 0; i < count; i++) {
             assertEquals(i + "=" + body(i), found.get(i));
         }
     }
 
-    /** Leaves nothing on the disk. */
+    /** Fills all free space on the disk. */
     private static void fill(Path ballast) throws IOException {
         try (var file = Files.newByteChannel(ballast, Set.of(CREATE, WRITE))) {
             for (int size = 1 << 20; size >= 4096; ) {
@@ -207,7 +208,7 @@ final class DiskFullTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + WAIT_NS_MAX;
+        long deadline = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < deadline, "waited too long");
             LockSupport.parkNanos(1_000_000);

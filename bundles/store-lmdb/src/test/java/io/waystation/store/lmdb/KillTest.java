@@ -26,10 +26,10 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A process that writes is killed at a random moment, again and again on the same store: every
- * frame that it was told of as durable is there, in order, with its messages and its state.
+ * Repeatedly kills a process that writes to one store at a random moment, and checks that every
+ * frame reported as durable survives, in order and with its messages and state.
  */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 @Tag("storage")
 final class KillTest {
     private static final int ROUNDS =
@@ -44,66 +44,70 @@ final class KillTest {
                     "store.journal.fileBytes", "4194304",
                     "store.journal.firstFileBytes", "65536");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @CsvSource({"sync,1", "async,2"})
-    void holdsWhatItCalledDurableWhenKilled(String flush, long seed) throws Exception {
+    void durableFramesSurviveKill(String flush, long seed) throws Exception {
         Random random = new Random(seed);
-        long known = 0;
+        long durableIndex = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            long wanted = known + 1 + random.nextInt(flush.equals("sync") ? 400 : 4000);
-            known = Math.max(known, writeAndKill(flush, wanted));
-            check(flush, known, "seed " + seed + ", round " + round);
+            long killAtIndex = durableIndex + 1 + random.nextInt(flush.equals("sync") ? 400 : 4000);
+            durableIndex = Math.max(durableIndex, writeAndKill(flush, killAtIndex));
+            check(flush, durableIndex, "seed " + seed + ", round " + round);
         }
     }
 
-    /** The last index that the writer told to be durable before it was killed. */
-    private long writeAndKill(String flush, long wanted) throws IOException, InterruptedException {
+    /** Runs and kills the writer, and returns the last index that it reported as durable. */
+    private long writeAndKill(String flush, long killAtIndex)
+            throws IOException, InterruptedException {
         List<String> command =
-                JavaCommand.of(Writer.class, folder.resolve("group").toString(), flush);
+                JavaCommand.of(Writer.class, directory.resolve("group").toString(), flush);
         Process process =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         long last = 0;
-        try (BufferedReader told =
+        try (BufferedReader output =
                 new BufferedReader(
                         new InputStreamReader(
                                 process.getInputStream(), StandardCharsets.US_ASCII))) {
-            for (String line = told.readLine(); line != null; line = told.readLine()) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
                 last = line.startsWith("durable ") ? Long.parseLong(line.substring(8)) : last;
-                if (last >= wanted) {
-                    // Not through the process itself: that would close what it still has to tell.
+                if (last >= killAtIndex) {
+                    // Kill through the handle, because {@code Process.destroyForcibly} would close
+                    // the stream with unread output.
                     process.toHandle().destroyForcibly();
                 }
             }
         }
-        assertEquals(137, process.waitFor(), "the writer ended by itself");
+        assertEquals(137, process.waitFor(), "the writer exited before it was killed");
         return last;
     }
 
-    private void check(String flush, long known, String what) {
-        try (GroupStore store = open(folder.resolve("group"), flush)) {
+    private void check(String flush, long durableIndex, String context) {
+        try (GroupStore store = open(directory.resolve("group"), flush)) {
             long last = store.log().bounds().lastIndex();
-            assertTrue(last >= known, what + ": frame " + known + " was durable, last is " + last);
-            applyRest(store);
+            assertTrue(
+                    last >= durableIndex,
+                    context + ": frame " + durableIndex + " was durable, last is " + last);
+            applyRemaining(store);
             for (int q = 0; q < QUEUES; q++) {
                 long queue = MessageEntry.queue(1, q);
-                List<String> found = Reads.queue(store, queue, 0);
+                List<String> found = StoreReads.queue(store, queue, 0);
                 List<String> expected = new ArrayList<>();
                 for (long index = 1; index <= last; index++) {
                     if (index % QUEUES == q) {
                         expected.add(expected.size() + "=" + bodyOf(index));
                     }
                 }
-                assertEquals(expected, found, what);
+                assertEquals(expected, found, context);
             }
-            assertEquals("" + last, Reads.state(store, "last"), what);
+            assertEquals("" + last, StoreReads.state(store, "last"), context);
         }
     }
 
-    /** Makes the changes of state again that each frame made. */
-    private static void applyRest(GroupStore store) {
-        Feed feed = new Feed(store);
+    /** Applies the unapplied frames, recreating the state changes of each. */
+    private static void applyRemaining(GroupStore store) {
+        StoreFeeder feed = new StoreFeeder(store);
         for (long index = store.appliedIndex() + 1;
                 index <= store.log().bounds().lastIndex();
                 index++) {
@@ -119,20 +123,21 @@ final class KillTest {
         return "message " + index + " " + "x".repeat((int) (index % 900));
     }
 
-    private static GroupStore open(Path folder, String flush) {
+    private static GroupStore open(Path storeDirectory, String flush) {
         Map<String, String> settings = new HashMap<>(SMALL);
         settings.put("store.flush", flush);
-        return LmdbGroupStore.open(new GroupName("kill"), folder, StoreSettings.of(settings));
+        return LmdbGroupStore.open(
+                new GroupName("kill"), storeDirectory, StoreSettings.of(settings));
     }
 
-    /** The process that is killed. */
+    /** The child process that writes until it is killed. */
     static final class Writer {
         private Writer() {}
 
         public static void main(String[] arguments) {
             GroupStore store = open(Path.of(arguments[0]), arguments[1]);
-            applyRest(store);
-            Feed feed = new Feed(store);
+            applyRemaining(store);
+            StoreFeeder feed = new StoreFeeder(store);
             while (true) {
                 long index = store.log().bounds().lastIndex() + 1;
                 feed.message(MessageEntry.queue(1, (int) (index % QUEUES)), bodyOf(index));

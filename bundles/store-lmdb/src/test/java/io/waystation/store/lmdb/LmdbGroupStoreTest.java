@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Messages, by queue, position, key and time, and the state. */
+/** Tests the state and the lookup of messages by queue, position, key and time. */
 final class LmdbGroupStoreTest extends StoreFixture {
     @Test
     void startsEmpty() {
@@ -33,10 +33,10 @@ final class LmdbGroupStoreTest extends StoreFixture {
         assertEquals(0, store.log().bounds().endPosition());
         assertEquals(0, store.queue(QUEUE).nextOffset());
         assertEquals(0, store.queue(QUEUE).minOffset());
-        assertEquals(List.of(), Reads.queue(store, QUEUE, 0));
+        assertEquals(List.of(), StoreReads.queue(store, QUEUE, 0));
         assertEquals(-1, store.finder().earliestStoreTimeMs());
-        assertNull(Reads.at(store, 0));
-        assertNull(Reads.state(store, "a"));
+        assertNull(StoreReads.at(store, 0));
+        assertNull(StoreReads.state(store, "a"));
     }
 
     @Test
@@ -45,22 +45,22 @@ final class LmdbGroupStoreTest extends StoreFixture {
         LogFrame frame = feed.put("a", "1").append();
 
         assertEquals(0, store.queue(QUEUE).nextOffset());
-        assertEquals(List.of(), Reads.queue(store, QUEUE, 0));
-        assertNull(Reads.at(store, position));
-        assertEquals(List.of(), Reads.key(store, 77, 0, Long.MAX_VALUE));
-        assertNull(Reads.state(store, "a"));
+        assertEquals(List.of(), StoreReads.queue(store, QUEUE, 0));
+        assertNull(StoreReads.at(store, position));
+        assertEquals(List.of(), StoreReads.key(store, 77, 0, Long.MAX_VALUE));
+        assertNull(StoreReads.state(store, "a"));
 
         feed.apply(frame);
 
         assertEquals(1, store.queue(QUEUE).nextOffset());
-        assertEquals(List.of("0=one"), Reads.queue(store, QUEUE, 0));
-        assertEquals("one", Reads.at(store, position));
-        assertEquals(List.of(position), Reads.key(store, 77, 0, Long.MAX_VALUE));
-        assertEquals("1", Reads.state(store, "a"));
+        assertEquals(List.of("0=one"), StoreReads.queue(store, QUEUE, 0));
+        assertEquals("one", StoreReads.at(store, position));
+        assertEquals(List.of(position), StoreReads.key(store, 77, 0, Long.MAX_VALUE));
+        assertEquals("1", StoreReads.state(store, "a"));
     }
 
     @Test
-    void holdsAllAfterReopening() {
+    void keepsAllDataAfterReopening() {
         List<Long> positions = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             positions.add(feed.message(QUEUE, "m" + i, i));
@@ -70,24 +70,24 @@ final class LmdbGroupStoreTest extends StoreFixture {
 
         for (int round = 0; round < 2; round++) {
             assertEquals(100, store.queue(QUEUE).nextOffset());
-            assertEquals(100, Reads.queue(store, QUEUE, 0).size());
-            assertEquals("99=o99", Reads.queue(store, OTHER, 99).getFirst());
-            assertEquals("m50", Reads.at(store, positions.get(100)));
+            assertEquals(100, StoreReads.queue(store, QUEUE, 0).size());
+            assertEquals("99=o99", StoreReads.queue(store, OTHER, 99).getFirst());
+            assertEquals("m50", StoreReads.at(store, positions.get(100)));
             assertEquals(
                     List.of(positions.get(31), positions.get(30)),
-                    Reads.key(store, 15, 0, Long.MAX_VALUE));
-            assertEquals("v99", Reads.state(store, "key9"));
-            assertEquals(10, Reads.states(store, "key").size());
+                    StoreReads.key(store, 15, 0, Long.MAX_VALUE));
+            assertEquals("v99", StoreReads.state(store, "key9"));
+            assertEquals(10, StoreReads.states(store, "key").size());
             assertEquals(100, store.log().bounds().lastIndex());
             reopen();
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
         }
     }
 
     @Test
     void readsWithinItsLimits() {
         for (int i = 0; i < 10; i++) {
-            feed.message(QUEUE, i % 2, Feed.bytes("0123456789"));
+            feed.message(QUEUE, i % 2, StoreFeeder.bytes("0123456789"));
         }
         feed.commit();
         QueueIndex queue = store.queue(QUEUE);
@@ -100,7 +100,8 @@ final class LmdbGroupStoreTest extends StoreFixture {
         assertEquals(new QueueRead(10, 0), read(queue, 10, new Limits(9, 1000, 1000)));
         QueueRead odd = queue.read(0, new Limits(2, 1000, 1000), tags -> tags == 1, (o, m) -> true);
         assertEquals(new QueueRead(4, 2), odd);
-        QueueRead none = queue.read(0, new Limits(2, 1000, 7), Reads.ALL_TAGS, (o, m) -> false);
+        QueueRead none =
+                queue.read(0, new Limits(2, 1000, 7), StoreReads.ALL_TAGS, (o, m) -> false);
         assertEquals(new QueueRead(7, 0), none);
     }
 
@@ -126,25 +127,26 @@ final class LmdbGroupStoreTest extends StoreFixture {
             assertEquals(
                     store.status().appliedPosition(), store.finder().positionAt(Long.MAX_VALUE));
             reopen();
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
         }
     }
 
     @Test
-    void findsKeysWithinATime() {
+    void findsKeysWithinTimeRange() {
         List<Long> positions = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             positions.add(feed.at(1000 + i).message(QUEUE, "m" + i, 5, 1000 + i));
             feed.commit();
         }
         for (int round = 0; round < 2; round++) {
-            assertEquals(20, Reads.key(store, 5, 0, Long.MAX_VALUE).size());
-            assertEquals(positions.get(19), Reads.key(store, 5, 0, Long.MAX_VALUE).getFirst());
+            assertEquals(20, StoreReads.key(store, 5, 0, Long.MAX_VALUE).size());
+            assertEquals(positions.get(19), StoreReads.key(store, 5, 0, Long.MAX_VALUE).getFirst());
             assertEquals(
-                    List.of(positions.get(6), positions.get(5)), Reads.key(store, 5, 1005, 1006));
-            assertEquals(List.of(positions.get(3)), Reads.key(store, 1003, 0, 2000));
-            assertEquals(List.of(), Reads.key(store, 1003, 1004, 2000));
-            assertEquals(List.of(), Reads.key(store, 4711, 0, 2000));
+                    List.of(positions.get(6), positions.get(5)),
+                    StoreReads.key(store, 5, 1005, 1006));
+            assertEquals(List.of(positions.get(3)), StoreReads.key(store, 1003, 0, 2000));
+            assertEquals(List.of(), StoreReads.key(store, 1003, 1004, 2000));
+            assertEquals(List.of(), StoreReads.key(store, 4711, 0, 2000));
             List<Long> first = new ArrayList<>();
             store.finder()
                     .byKey(
@@ -157,7 +159,7 @@ final class LmdbGroupStoreTest extends StoreFixture {
                             });
             assertEquals(3, first.size());
             reopen();
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
         }
     }
 
@@ -170,17 +172,18 @@ final class LmdbGroupStoreTest extends StoreFixture {
         for (int round = 0; round < 2; round++) {
             for (long position = 0; position < store.log().bounds().endPosition(); position++) {
                 boolean isStart = position == first || position == second;
-                assertEquals(isStart, Reads.at(store, position) != null, "position " + position);
+                assertEquals(
+                        isStart, StoreReads.at(store, position) != null, "position " + position);
             }
-            assertNull(Reads.at(store, 1 << 30));
-            assertNull(Reads.at(store, -1));
+            assertNull(StoreReads.at(store, 1 << 30));
+            assertNull(StoreReads.at(store, -1));
             reopen();
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
         }
     }
 
     @Test
-    void hidesWhatIsTrimmed() {
+    void hidesTrimmedMessages() {
         List<Long> positions = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             positions.add(feed.at(1000 + i).message(QUEUE, "m" + i, 9));
@@ -193,14 +196,14 @@ final class LmdbGroupStoreTest extends StoreFixture {
         for (int round = 0; round < 2; round++) {
             assertEquals(4, store.queue(QUEUE).minOffset());
             assertEquals(0, store.queue(OTHER).minOffset());
-            assertEquals("4=m4", Reads.queue(store, QUEUE, 0).getFirst());
-            assertNull(Reads.at(store, positions.get(3)));
-            assertEquals("m4", Reads.at(store, positions.get(4)));
-            assertEquals(6, Reads.key(store, 9, 0, Long.MAX_VALUE).size());
+            assertEquals("4=m4", StoreReads.queue(store, QUEUE, 0).getFirst());
+            assertNull(StoreReads.at(store, positions.get(3)));
+            assertEquals("m4", StoreReads.at(store, positions.get(4)));
+            assertEquals(6, StoreReads.key(store, 9, 0, Long.MAX_VALUE).size());
             assertEquals(4, store.queue(QUEUE).offsetAt(0));
             assertEquals(positions.get(4), store.status().trimmedPosition());
             reopen();
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
         }
         store.trim(store.status().appliedPosition());
         assertEquals(10, store.queue(QUEUE).minOffset());
@@ -212,24 +215,25 @@ final class LmdbGroupStoreTest extends StoreFixture {
     void keepsStateInOrderWithDeletions() {
         feed.put("b/2", "two").put("b/1", "one").put("a", "before").put("c", "behind").commit();
         reopen();
-        Feed.applyRest(store);
+        StoreFeeder.applyRemaining(store);
         feed.delete("b/1").put("b/3", "three").put("b/2", "two again").commit();
 
         for (int round = 0; round < 2; round++) {
-            assertEquals(Map.of("b/2", "two again", "b/3", "three"), Reads.states(store, "b/"));
-            assertNull(Reads.state(store, "b/1"));
-            assertEquals("before", Reads.state(store, "a"));
-            assertEquals(4, Reads.states(store, "").size());
+            assertEquals(
+                    Map.of("b/2", "two again", "b/3", "three"), StoreReads.states(store, "b/"));
+            assertNull(StoreReads.state(store, "b/1"));
+            assertEquals("before", StoreReads.state(store, "a"));
+            assertEquals(4, StoreReads.states(store, "").size());
             store.close();
-            store = open(folder.resolve("group"));
+            store = open(directory.resolve("group"));
         }
     }
 
     @Test
-    void refusesASecondOpener() {
+    void refusesSecondOpen() {
         WaystationException refused =
                 assertThrows(
-                        WaystationException.class, () -> open(folder.resolve("group")).close());
+                        WaystationException.class, () -> open(directory.resolve("group")).close());
 
         assertEquals(Category.ERROR, refused.category());
     }
@@ -248,7 +252,7 @@ final class LmdbGroupStoreTest extends StoreFixture {
     }
 
     @Test
-    void keepsTheObjectOfAQueue() {
+    void returnsSameIndexInstanceForQueue() {
         QueueIndex queue = store.queue(QUEUE);
         feed.message(QUEUE, "one");
         feed.commit();
@@ -265,22 +269,22 @@ final class LmdbGroupStoreTest extends StoreFixture {
             feed.message(QUEUE, "m" + i, i);
             feed.put("count", "" + (i + 1)).commit();
         }
-        Path copy = folder.resolve("copy");
+        Path copy = directory.resolve("copy");
         store.snapshot(copy);
         feed.message(QUEUE, "later");
         feed.put("count", "51").commit();
 
         try (GroupStore restored = open(copy)) {
-            Feed.applyRest(restored);
+            StoreFeeder.applyRemaining(restored);
             assertEquals(50, restored.queue(QUEUE).nextOffset());
-            assertEquals(50, Reads.queue(restored, QUEUE, 0).size());
-            assertEquals("50", Reads.state(restored, "count"));
-            Feed more = new Feed(restored);
+            assertEquals(50, StoreReads.queue(restored, QUEUE, 0).size());
+            assertEquals("50", StoreReads.state(restored, "count"));
+            StoreFeeder more = new StoreFeeder(restored);
             more.message(QUEUE, "in the copy");
             more.commit();
-            assertEquals("50=in the copy", Reads.queue(restored, QUEUE, 50).getFirst());
+            assertEquals("50=in the copy", StoreReads.queue(restored, QUEUE, 50).getFirst());
         }
-        assertEquals("50=later", Reads.queue(store, QUEUE, 50).getFirst());
-        assertFalse(Reads.queue(store, QUEUE, 0).contains("50=in the copy"));
+        assertEquals("50=later", StoreReads.queue(store, QUEUE, 50).getFirst());
+        assertFalse(StoreReads.queue(store, QUEUE, 0).contains("50=in the copy"));
     }
 }

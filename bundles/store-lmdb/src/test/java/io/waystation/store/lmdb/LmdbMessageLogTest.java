@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** The log of a store: what is appended, cut off, and begun anew. */
+/** Tests appending to, truncating and resetting a store's log. */
 final class LmdbMessageLogTest extends StoreFixture {
     @Test
     void refusesAppendWithGap() {
@@ -37,7 +37,7 @@ final class LmdbMessageLogTest extends StoreFixture {
     }
 
     @Test
-    void refusesARecordThatIsDamagedAlready() {
+    void refusesCorruptRecord() {
         feed.message(QUEUE, "one");
         LogFrame frame = feed.frame();
         frame.payload().put(60, (byte) (frame.payload().get(60) ^ 1));
@@ -59,10 +59,10 @@ final class LmdbMessageLogTest extends StoreFixture {
             LogFrame noOp = store.log().read(1);
             assertNotNull(noOp);
             assertEquals(FrameKind.NO_OP, noOp.kind());
-            assertEquals("start", Feed.text(noOp.payload()));
+            assertEquals("start", StoreFeeder.text(noOp.payload()));
             LogFrame configuration = store.log().read(3);
             assertNotNull(configuration);
-            assertEquals("members", Feed.text(configuration.payload()));
+            assertEquals("members", StoreFeeder.text(configuration.payload()));
             assertEquals(2, store.log().indexOf(first));
             assertEquals(4, store.log().indexOf(second));
             assertEquals(-1, store.log().indexOf(1 << 20));
@@ -76,20 +76,20 @@ final class LmdbMessageLogTest extends StoreFixture {
     }
 
     @Test
-    void keepsWhatWasAppendedAndNotApplied() {
+    void keepsUnappliedFramesAfterReopening() {
         feed.message(QUEUE, "applied");
         feed.commit();
         feed.message(QUEUE, "appended");
         feed.append();
 
         reopen();
-        Feed.applyRest(store);
+        StoreFeeder.applyRemaining(store);
 
-        assertEquals(List.of("0=applied", "1=appended"), Reads.queue(store, QUEUE, 0));
+        assertEquals(List.of("0=applied", "1=appended"), StoreReads.queue(store, QUEUE, 0));
     }
 
     @Test
-    void truncatesWhatWasNotApplied() {
+    void truncatesUnappliedFrames() {
         feed.message(QUEUE, "kept");
         feed.commit();
         long end = store.log().bounds().endPosition();
@@ -104,17 +104,17 @@ final class LmdbMessageLogTest extends StoreFixture {
         assertEquals(end, store.log().bounds().endPosition());
         assertNull(store.log().read(2));
         assertEquals(-1, store.log().indexOf(end));
-        feed = new Feed(store);
+        feed = new StoreFeeder(store);
         feed.term(Term.of(0, 0, 2)).message(QUEUE, "new");
         feed.commit();
-        assertEquals(List.of("0=kept", "1=new"), Reads.queue(store, QUEUE, 0));
+        assertEquals(List.of("0=kept", "1=new"), StoreReads.queue(store, QUEUE, 0));
         reopen();
-        Feed.applyRest(store);
-        assertEquals(List.of("0=kept", "1=new"), Reads.queue(store, QUEUE, 0));
+        StoreFeeder.applyRemaining(store);
+        assertEquals(List.of("0=kept", "1=new"), StoreReads.queue(store, QUEUE, 0));
     }
 
     @Test
-    void neverTruncatesWhatWasApplied() {
+    void refusesToTruncateAppliedFrames() {
         feed.message(QUEUE, "one");
         feed.commit();
 
@@ -123,7 +123,7 @@ final class LmdbMessageLogTest extends StoreFixture {
     }
 
     @Test
-    void startsAnewBehindAReset() {
+    void restartsEmptyAfterReset() {
         feed.message(QUEUE, "old", 3);
         feed.put("a", "old").commit();
 
@@ -135,12 +135,12 @@ final class LmdbMessageLogTest extends StoreFixture {
             assertEquals(99, store.log().bounds().lastIndex());
             assertEquals(5000, store.log().bounds().endPosition());
             assertEquals(0, store.queue(QUEUE).nextOffset());
-            assertEquals(List.of(), Reads.key(store, 3, 0, Long.MAX_VALUE));
-            assertNull(Reads.state(store, "a"));
+            assertEquals(List.of(), StoreReads.key(store, 3, 0, Long.MAX_VALUE));
+            assertNull(StoreReads.state(store, "a"));
             reopen();
         }
         feed.message(QUEUE, "new");
         feed.commit();
-        assertEquals(List.of("0=new"), Reads.queue(store, QUEUE, 0));
+        assertEquals(List.of("0=new"), StoreReads.queue(store, QUEUE, 0));
     }
 }

@@ -31,10 +31,11 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Random work on a store with tiny sizes, so that memory, frozen generations, segments and rolls
- * are all crossed, against lists and maps. A failure names its seed.
+ * Runs random operations on a store and compares the results with an in-memory model. The sizes are
+ * tiny, so that reads span the tail, frozen generations and several segments. A failure reports its
+ * seed.
  */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder, and open the rest
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory, and open() sets the other fields
 final class ModelTest {
     private static final int STEPS = 1500;
     private static final int QUEUES = 5;
@@ -51,7 +52,7 @@ final class ModelTest {
                     "store.journal.firstFileBytes", "65536",
                     "store.journal.bytesMax", "33554432");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private record Message(
             long queue,
@@ -69,19 +70,19 @@ final class ModelTest {
     private final Map<Long, Long> nextOffsets = new HashMap<>();
     private Random random = new Random(0);
     private GroupStore store;
-    private Feed feed;
+    private StoreFeeder feed;
     private long nowMs = 1000;
     private long trimmed;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void agreesWithListsAndMaps(long seed) {
+    void matchesModel(long seed) {
         run(seed, STEPS);
     }
 
-    /** For long runs by hand: {@code -Dwaystation.seed=… -Dwaystation.steps=…}. */
+    /** Supports long manual runs with {@code -Dwaystation.seed=… -Dwaystation.steps=…}. */
     @Test
-    void agreesForTheSeedThatWasGiven() {
+    void matchesModelForConfiguredSeed() {
         run(Long.getLong("waystation.seed", 99), Integer.getInteger("waystation.steps", 300));
     }
 
@@ -104,8 +105,8 @@ final class ModelTest {
     private void open() {
         store =
                 LmdbGroupStore.open(
-                        new GroupName("model"), folder.resolve("group"), StoreSettings.of(TINY));
-        feed = new Feed(store);
+                        new GroupName("model"), directory.resolve("group"), StoreSettings.of(TINY));
+        feed = new StoreFeeder(store);
     }
 
     private void step() {
@@ -154,9 +155,9 @@ final class ModelTest {
     private Message message() {
         long queue = MessageEntry.queue(7, random.nextInt(QUEUES));
         if (random.nextInt(200) == 0) {
-            int hole = 1 + random.nextInt(10);
-            feed.skipOffsets(queue, hole);
-            nextOffsets.merge(queue, (long) hole, Long::sum);
+            int gap = 1 + random.nextInt(10);
+            feed.skipOffsets(queue, gap);
+            nextOffsets.merge(queue, (long) gap, Long::sum);
         }
         long offset = nextOffsets.getOrDefault(queue, 0L);
         nextOffsets.put(queue, offset + 1);
@@ -199,7 +200,7 @@ final class ModelTest {
         }
     }
 
-    /** As a strategy does whose tail was never committed. */
+    /** Truncates the unapplied frames, as a strategy does with an uncommitted tail. */
     private void truncate() {
         if (unappliedFrames.isEmpty()) {
             return;
@@ -207,7 +208,7 @@ final class ModelTest {
         store.log().truncateSuffix(store.appliedIndex());
         unapplied.clear();
         unappliedFrames.clear();
-        feed = new Feed(store);
+        feed = new StoreFeeder(store);
         nextOffsets.clear();
         for (int i = 0; i < QUEUES; i++) {
             long queue = MessageEntry.queue(7, i);
@@ -219,7 +220,7 @@ final class ModelTest {
         applySome(unapplied.size());
         store.close();
         open();
-        Feed.applyRest(store);
+        StoreFeeder.applyRemaining(store);
         trimmed = store.status().trimmedPosition();
     }
 
@@ -312,7 +313,7 @@ final class ModelTest {
                         .map(Message::position)
                         .toList()
                         .reversed();
-        assertEquals(expected, Reads.key(store, key, fromMs, toMs), "key " + key);
+        assertEquals(expected, StoreReads.key(store, key, fromMs, toMs), "key " + key);
     }
 
     private void checkTime() {
@@ -342,13 +343,13 @@ final class ModelTest {
             return;
         }
         Message message = messages.get(random.nextInt(messages.size()));
-        @Nullable String found = Reads.at(store, message.position);
+        @Nullable String found = StoreReads.at(store, message.position);
         if (message.position < trimmed) {
             assertNull(found);
         } else {
-            assertEquals(Feed.text(message.body), found);
+            assertEquals(StoreFeeder.text(message.body), found);
         }
-        assertNull(Reads.at(store, message.position + 1 + random.nextInt(11)));
+        assertNull(StoreReads.at(store, message.position + 1 + random.nextInt(11)));
     }
 
     private void checkFrame() {
@@ -380,7 +381,10 @@ final class ModelTest {
         }
     }
 
-    /** What was trimmed goes when its segment does, also meanwhile. */
+    /**
+     * Asserts that a missing frame was trimmed. Its segment can be dropped at any time, even during
+     * a check.
+     */
     private void assertDropped(long index) {
         assertTrue(index < store.log().bounds().firstIndex(), "frame " + index + " is missing");
     }
@@ -394,8 +398,8 @@ final class ModelTest {
                         expected.put(key, value);
                     }
                 });
-        assertEquals(expected, Reads.states(store, prefix));
+        assertEquals(expected, StoreReads.states(store, prefix));
         String key = "p1/" + random.nextInt(30);
-        assertEquals(state.get(key), Reads.state(store, key));
+        assertEquals(state.get(key), StoreReads.state(store, key));
     }
 }

@@ -39,7 +39,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Damaged LMDB pages are found and isolated. Without that, these tests abort the JVM. */
+/**
+ * Tests that damaged LMDB pages are detected and isolated. If they were not, LMDB would abort the
+ * JVM in these tests.
+ */
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class PageDamageTest {
     private static final GroupName GROUP = new GroupName("pages");
@@ -61,7 +64,7 @@ final class PageDamageTest {
     void write() {
         group = directory.resolve("group");
         try (LmdbGroupStore store = open()) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             for (int offset = 0; offset < PER_QUEUE; offset++) {
                 for (int queue = 0; queue < QUEUES; queue++) {
                     feed.message(MessageEntry.queue(1, queue), body(queue, offset), offset);
@@ -150,7 +153,7 @@ final class PageDamageTest {
         Path target = directory.resolve("copy");
         try (GroupStore store = open()) {
             store.backup(base, origin, ignored);
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             feed.message(MessageEntry.queue(2, 0), "later");
             feed.commit();
             // A failing disk does not change the modification time.
@@ -168,9 +171,9 @@ final class PageDamageTest {
         }
         Backup.in(target).getFirst().restoreTo(group, true);
         try (GroupStore store = open()) {
-            Feed.applyRest(store);
+            StoreFeeder.applyRemaining(store);
             assertEquals(0, unreadable(store));
-            assertEquals(List.of("0=later"), Reads.queue(store, MessageEntry.queue(2, 0), 0));
+            assertEquals(List.of("0=later"), StoreReads.queue(store, MessageEntry.queue(2, 0), 0));
         }
     }
 
@@ -229,12 +232,12 @@ final class PageDamageTest {
     void writesContinueInANewSegmentWhenTheActiveOneIsDamaged() throws IOException {
         zero(active, middleLeaf(active));
         try (GroupStore store = open()) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             feed.message(MessageEntry.queue(2, 0), "later");
             feed.commit();
         }
         try (GroupStore store = open()) {
-            assertEquals(List.of("0=later"), Reads.queue(store, MessageEntry.queue(2, 0), 0));
+            assertEquals(List.of("0=later"), StoreReads.queue(store, MessageEntry.queue(2, 0), 0));
             assertTrue(store.damage().isPresent());
         }
         assertEquals(3, Folders.list(group.resolve("segments")).size());
@@ -281,10 +284,10 @@ final class PageDamageTest {
                 Files.createFile(group.resolve("in-use"));
             }
             try (GroupStore store = hasCrashed ? openAsLargeStore(group) : open()) {
-                Feed.applyRest(store);
+                StoreFeeder.applyRemaining(store);
                 int unreadable = unreadable(store);
                 assertTrue(unreadable == 0 || store.damage().isPresent(), "round " + round);
-                new Feed(store).put("key3", "changed").commit();
+                new StoreFeeder(store).put("key3", "changed").commit();
                 scrub(store);
             } catch (StoreDamagedException found) {
                 assertTrue(found.getMessage().contains(group.toString()), found.getMessage());
@@ -301,9 +304,12 @@ final class PageDamageTest {
         }
     }
 
-    /** Uses up the pages that are checked after any start, as the files of a large store do. */
-    private static LmdbGroupStore openAsLargeStore(Path folder) {
-        LmdbGroupStore store = open(folder);
+    /**
+     * Opens a store and exhausts the budget of pages that are checked after every start, as the
+     * files of a large store would.
+     */
+    private static LmdbGroupStore openAsLargeStore(Path storeDirectory) {
+        LmdbGroupStore store = open(storeDirectory);
         while (store.sources().health().takeRoutinePages(1)) {}
         return store;
     }
@@ -312,10 +318,10 @@ final class PageDamageTest {
         return open(group);
     }
 
-    private static LmdbGroupStore open(Path folder) {
+    private static LmdbGroupStore open(Path storeDirectory) {
         return LmdbGroupStore.open(
                 GROUP,
-                folder,
+                storeDirectory,
                 StoreSettings.of(
                         Map.of(
                                 "store.segment.bytes", "1048576",
@@ -327,7 +333,10 @@ final class PageDamageTest {
         return queue + "/" + offset + PADDING;
     }
 
-    /** Reads each message, which must either be right or fail, and counts the failures. */
+    /**
+     * Reads every message and returns the number of failed reads. Each read must either fail or
+     * return the correct body.
+     */
     private static int unreadable(GroupStore store) {
         int failures = 0;
         for (int queue = 0; queue < QUEUES; queue++) {
@@ -338,8 +347,8 @@ final class PageDamageTest {
                             .read(
                                     offset,
                                     new Limits(1, 1, 1),
-                                    Reads.ALL_TAGS,
-                                    (at, message) -> read.add(Feed.text(message)));
+                                    StoreReads.ALL_TAGS,
+                                    (at, message) -> read.add(StoreFeeder.text(message)));
                     assertEquals(List.of(body(queue, offset)), read);
                 } catch (StoreDamagedException e) {
                     failures++;

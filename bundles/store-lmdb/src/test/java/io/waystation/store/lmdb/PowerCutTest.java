@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.waystation.store.lmdb.CutRecording.CutImage;
+import io.waystation.store.lmdb.PowerCutRecording.CrashImage;
 import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.powercut.JavaCommand;
 import io.waystation.store.lmdb.powercut.StraceLog;
@@ -27,74 +27,81 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records what a whole store asks of the operating system, journal and LMDB alike, cuts the power
- * at seeded moments, and opens what can be left. And shows that this notices when a safeguard is
- * missing. Needs {@code strace}, and the right to use it.
+ * Records the system calls of a complete store, both journal and LMDB, simulates power failures at
+ * seeded points, and verifies the resulting disk images. Also checks that the omission of each
+ * safeguard is detected. Requires {@code strace} and permission to use it.
  */
 @Tag("storage")
 final class PowerCutTest {
     private static final int IMAGES =
             Integer.getInteger("powercut.images", Boolean.getBoolean("waystation.full") ? 500 : 50);
 
-    /** One in forty shows the rarest fault; the first that does is the last that is tried. */
+    /**
+     * The maximum number of images per omitted safeguard. About one image in forty exposes the
+     * rarest fault, and the test stops at the first that does.
+     */
     private static final int IMAGES_WITH_FAULT = 1000;
 
-    private static final int IMAGES_IN_A_PROCESS = 10;
-    private static final int IMAGES_IN_A_PROCESS_MAX = 80;
+    private static final int CHILD_PROCESS_IMAGES = 10;
+    private static final int CHILD_PROCESS_IMAGES_MAX = 80;
     private static final long MEMORY_BYTES_MIN = 1L << 30;
     private static final Path KEPT = Path.of("target", "powercut");
     private static final long SEED = Long.getLong("powercut.seed", 1);
 
-    private static final Map<String, CutRecording> recordings = new HashMap<>();
-    private static Path folder = Path.of("");
-    private static String whyNot = "";
+    private static final Map<String, PowerCutRecording> recordings = new HashMap<>();
+    private static Path directory = Path.of("");
+    private static String skipReason = "";
 
     @BeforeAll
     static void record() throws IOException, InterruptedException {
-        whyNot = StraceLog.whyNot();
-        if (!whyNot.isEmpty()) {
-            System.out.println("Skipped: no power cuts of the whole store, because " + whyNot);
+        skipReason = StraceLog.whyNot();
+        if (!skipReason.isEmpty()) {
+            System.out.println("Skipped: no power cuts of the whole store, because " + skipReason);
             return;
         }
-        // In memory where that is possible: what is forced is known from the recording.
+        // Use a memory file system if possible. Real durability is not needed, because the
+        // recording shows what was fsynced.
         Path memory = Path.of("/dev/shm");
-        folder =
+        directory =
                 Files.isWritable(memory) && memory.toFile().getUsableSpace() > MEMORY_BYTES_MIN
                         ? Files.createTempDirectory(memory, "powercut")
                         : Files.createTempDirectory("powercut");
         for (String flush : List.of("sync", "async")) {
             recordings.put(
                     flush,
-                    CutRecording.make(Files.createDirectory(folder.resolve(flush)), SEED, flush));
+                    PowerCutRecording.create(
+                            Files.createDirectory(directory.resolve(flush)), SEED, flush));
         }
     }
 
     @AfterAll
     static void delete() {
         recordings.clear();
-        if (whyNot.isEmpty()) {
-            Folders.delete(folder);
+        if (skipReason.isEmpty()) {
+            Folders.delete(directory);
         }
     }
 
-    private static CutRecording recording(String flush) {
-        assumeTrue(whyNot.isEmpty(), whyNot);
-        CutRecording recording = recordings.get(flush);
-        return recording == null ? new CutRecording(folder, SEED, flush, List.of()) : recording;
+    private static PowerCutRecording recording(String flush) {
+        assumeTrue(skipReason.isEmpty(), skipReason);
+        PowerCutRecording recording = recordings.get(flush);
+        return recording == null
+                ? new PowerCutRecording(directory, SEED, flush, List.of())
+                : recording;
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async"})
-    void everyImageHoldsWhatIsDurableAndNothingElse(String flush) throws IOException {
-        CutRecording recording = recording(flush);
+    void everyImageHasAllDurableFramesAndNoUnwrittenOnes(String flush) throws IOException {
+        PowerCutRecording recording = recording(flush);
         int[] count = {0};
         recording.forEachImage(
-                CutFault.NONE,
+                OmittedSafeguard.NONE,
                 IMAGES / 2,
                 image -> {
-                    Path store = recording.write(image, folder.resolve("image"));
+                    Path store = recording.write(image, directory.resolve("image"));
                     try {
-                        CutCheck.image(store, image.truth(), CutFault.NONE);
+                        PowerCutVerifier.verifyImage(store, image.oracle(), OmittedSafeguard.NONE);
                     } catch (AssertionError | RuntimeException failed) {
                         keep(recording, image);
                         throw new AssertionError(image.name() + ", kept in " + KEPT, failed);
@@ -108,49 +115,54 @@ final class PowerCutTest {
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     @Tag("full")
-    void noticesThatASafeguardIsMissing(CutFault fault) throws IOException, InterruptedException {
-        boolean isNoticed =
-                fault.isDangerous() ? isNoticedInAProcess(fault) : firstProblem(fault) != null;
-        assertTrue(isNoticed, "without " + fault + " everything went well");
+    void detectsOmittedSafeguard(OmittedSafeguard fault) throws IOException, InterruptedException {
+        boolean isDetected =
+                fault.canCrashProcess()
+                        ? isDetectedInChildProcess(fault)
+                        : firstProblem(fault) != null;
+        assertTrue(isDetected, "without " + fault + " no image failed");
     }
 
-    private static @Nullable Throwable firstProblem(CutFault fault) throws IOException {
-        CutRecording recording = recording("sync");
+    private static @Nullable Throwable firstProblem(OmittedSafeguard fault) throws IOException {
+        PowerCutRecording recording = recording("sync");
         @Nullable Throwable[] problem = {null};
         recording.forEachImage(
                 fault,
                 IMAGES_WITH_FAULT,
                 image -> {
-                    Path store = recording.write(image, folder.resolve("image"));
+                    Path store = recording.write(image, directory.resolve("image"));
                     try {
-                        CutCheck.image(store, image.truth(), fault);
-                    } catch (AssertionError | RuntimeException noticed) {
-                        problem[0] = noticed;
+                        PowerCutVerifier.verifyImage(store, image.oracle(), fault);
+                    } catch (AssertionError | RuntimeException detected) {
+                        problem[0] = detected;
                     }
                     return problem[0] == null;
                 });
         return problem[0];
     }
 
-    /** A database that lost pages may end the process that reads it. */
-    private static boolean isNoticedInAProcess(CutFault fault)
+    /**
+     * Verifies the images in a child process, because an LMDB file that has lost pages can crash
+     * its reader.
+     */
+    private static boolean isDetectedInChildProcess(OmittedSafeguard fault)
             throws IOException, InterruptedException {
         assertEquals(
                 0,
-                checkInAProcess(CutFault.NONE, IMAGES_IN_A_PROCESS),
-                () -> "without a fault: " + said());
-        boolean isNoticed = false;
-        // What a run asks of the disk, and so what a few images show, is not always the same.
-        for (int i = IMAGES_IN_A_PROCESS; i <= IMAGES_IN_A_PROCESS_MAX && !isNoticed; i *= 2) {
-            isNoticed = checkInAProcess(fault, i) != 0;
+                verifyInChildProcess(OmittedSafeguard.NONE, CHILD_PROCESS_IMAGES),
+                () -> "without a fault: " + lastOutput());
+        boolean isDetected = false;
+        // The recorded operations vary between runs, so a few images may not expose the fault.
+        for (int i = CHILD_PROCESS_IMAGES; i <= CHILD_PROCESS_IMAGES_MAX && !isDetected; i *= 2) {
+            isDetected = verifyInChildProcess(fault, i) != 0;
         }
-        return isNoticed;
+        return isDetected;
     }
 
-    private static int checkInAProcess(CutFault fault, int count)
+    private static int verifyInChildProcess(OmittedSafeguard fault, int count)
             throws IOException, InterruptedException {
-        CutRecording recording = recording("sync");
-        Path images = folder.resolve("images");
+        PowerCutRecording recording = recording("sync");
+        Path images = directory.resolve("images");
         Folders.delete(images);
         List<String> arguments = new ArrayList<>(List.of("" + SEED));
         recording.forEachImage(
@@ -159,30 +171,31 @@ final class PowerCutTest {
                 image -> {
                     Path to = images.resolve("" + arguments.size());
                     arguments.add(recording.write(image, to).toString());
-                    arguments.add(Files.write(to.resolve("notes"), image.notes()).toString());
+                    arguments.add(Files.write(to.resolve("notes"), image.events()).toString());
                     return true;
                 });
-        List<String> command = JavaCommand.of(CutCheck.class, arguments.toArray(String[]::new));
+        List<String> command =
+                JavaCommand.of(PowerCutVerifier.class, arguments.toArray(String[]::new));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("output").toFile())
+                .redirectOutput(directory.resolve("output").toFile())
                 .directory(images.toFile())
                 .start()
                 .waitFor();
     }
 
-    /** By the last process. */
-    private static String said() {
+    /** Returns the output of the last child process. */
+    private static String lastOutput() {
         try {
-            return Files.readString(folder.resolve("output"), StandardCharsets.ISO_8859_1);
+            return Files.readString(directory.resolve("output"), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    /** For a closer look: {@link CutCheck#main} checks it again. */
-    private static void keep(CutRecording recording, CutImage image) throws IOException {
+    /** Saves a failed image for debugging. {@link PowerCutVerifier#main} can verify it again. */
+    private static void keep(PowerCutRecording recording, CrashImage image) throws IOException {
         recording.write(image, KEPT);
-        Files.write(KEPT.resolve("notes"), image.notes());
+        Files.write(KEPT.resolve("notes"), image.events());
     }
 }

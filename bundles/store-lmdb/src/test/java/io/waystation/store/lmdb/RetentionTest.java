@@ -19,19 +19,22 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** What is trimmed goes from the disk, by segments, and stays away. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/**
+ * Tests that trimmed data is deleted from the disk a segment at a time, and stays deleted after a
+ * restart.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class RetentionTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
     private static final int FRAMES = 600;
-    private static final long WAIT_NS_MAX = 180_000_000_000L;
+    private static final long TIMEOUT_NS = 180_000_000_000L;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private LmdbGroupStore open() {
         return LmdbGroupStore.open(
                 new GroupName("retention"),
-                folder.resolve("group"),
+                directory.resolve("group"),
                 StoreSettings.of(
                         Map.of(
                                 "store.flush", "async",
@@ -41,10 +44,10 @@ final class RetentionTest {
     }
 
     @Test
-    void givesSpaceBackBySegments() {
+    void freesDiskSpaceBySegment() {
         long kept;
         try (LmdbGroupStore store = open()) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             fill(feed, 0, FRAMES);
             await(() -> store.status().storedPosition() == store.status().appliedPosition());
             long before = store.sources().segments().bytesOnDisk();
@@ -68,9 +71,9 @@ final class RetentionTest {
     }
 
     @Test
-    void reportsWhatATrimFreesOnDiskAndInAQueue() {
+    void reportsBytesAndOffsetsFreedByTrim() {
         try (LmdbGroupStore store = open()) {
-            fill(new Feed(store), 0, FRAMES);
+            fill(new StoreFeeder(store), 0, FRAMES);
             await(() -> store.status().storedPosition() == store.status().appliedPosition());
             await(() -> store.sources().segments().unsealed().isEmpty());
             Segment[] segments = store.sources().segments().all();
@@ -94,7 +97,7 @@ final class RetentionTest {
         }
     }
 
-    private static void fill(Feed feed, int from, int to) {
+    private static void fill(StoreFeeder feed, int from, int to) {
         for (int i = from; i < to; i++) {
             feed.at(1000 + i).message(QUEUE, i + " " + "x".repeat(10_000), 5);
             feed.commit();
@@ -104,16 +107,16 @@ final class RetentionTest {
     private static void check(GroupStore store) {
         long min = store.queue(QUEUE).minOffset();
         assertTrue(min > 0);
-        List<String> found = Reads.queue(store, QUEUE, 0);
+        List<String> found = StoreReads.queue(store, QUEUE, 0);
         assertEquals(FRAMES + 1 - min, found.size());
         assertTrue(found.getFirst().startsWith(min + "=" + min + " "));
-        assertEquals(found.size(), Reads.key(store, 5, 0, Long.MAX_VALUE).size());
+        assertEquals(found.size(), StoreReads.key(store, 5, 0, Long.MAX_VALUE).size());
         assertEquals(1000 + min, store.finder().earliestStoreTimeMs());
         assertEquals(min, store.queue(QUEUE).offsetAt(0));
     }
 
     static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + WAIT_NS_MAX;
+        long deadline = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < deadline, "waited too long");
             LockSupport.parkNanos(1_000_000);

@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A scrub accepts an intact store and names a damaged file. */
+/** Tests that a scrub accepts an intact store and reports the name of a damaged file. */
 final class ScrubTest {
     private static final String TEXT = "x".repeat(1000);
     private static final int MESSAGES = 3000;
@@ -31,7 +31,7 @@ final class ScrubTest {
     @BeforeEach
     void write() {
         try (GroupStore store = open()) {
-            Feed feed = new Feed(store);
+            StoreFeeder feed = new StoreFeeder(store);
             for (int i = 0; i < MESSAGES; i++) {
                 feed.message(MessageEntry.queue(1, 0), "message " + i + TEXT);
                 feed.put("key" + i, "value " + i + TEXT).commit();
@@ -84,13 +84,14 @@ final class ScrubTest {
                 }
             }
             assertTrue(attempts > 1);
-            // The request that finished the pass may be one that its sender has abandoned.
+            // A retry must succeed at once, because the peer may have abandoned the request that
+            // finished the pass.
             verifier.verify();
         }
     }
 
     private GroupStore open() {
-        return CutWriter.open(directory, "async", LmdbGroupStore.JOURNAL_ON_DISK);
+        return PowerCutWriter.open(directory, "async", LmdbGroupStore.JOURNAL_ON_DISK);
     }
 
     private static long scrub(GroupStore store) {

@@ -19,14 +19,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A large segment is cut bit by bit before it is deleted: who still has it must not see that. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder and calls open
+/**
+ * Tests that the incremental truncation of a large segment before its deletion does not affect
+ * readers or snapshots that still use the segment.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory and calls open()
 final class SlowDeletionTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
     private static final int SEGMENT_MESSAGES = 33;
     private static final String TEXT = "x".repeat(1_000_000);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private LmdbGroupStore store;
     private Segment first;
 
@@ -40,8 +43,8 @@ final class SlowDeletionTest {
 
     @BeforeEach
     void open() {
-        store = open(folder.resolve("group"));
-        Feed feed = new Feed(store);
+        store = open(directory.resolve("group"));
+        StoreFeeder feed = new StoreFeeder(store);
         for (int i = 0; i < 3 * SEGMENT_MESSAGES; i++) {
             feed.at(i).message(QUEUE, TEXT, i);
             feed.commit();
@@ -58,17 +61,19 @@ final class SlowDeletionTest {
 
     private void deleteFirst() {
         Path file =
-                folder.resolve("group/segments").resolve(Path.of(first.toString()).getFileName());
+                directory
+                        .resolve("group/segments")
+                        .resolve(Path.of(first.toString()).getFileName());
         assertTrue(Files.exists(file));
         store.trim(store.sources().segments().all()[1].basePosition());
-        Feed feed = new Feed(store);
+        StoreFeeder feed = new StoreFeeder(store);
         feed.at(1_000).message(QUEUE, "last", 1);
         feed.commit();
         RetentionTest.await(() -> !Files.exists(file));
     }
 
     @Test
-    void whoReadsItReadsOn() {
+    void openViewRemainsReadableAfterDeletion() {
         try (SegmentView view = first.read()) {
             assertNotNull(view);
             deleteFirst();
@@ -79,13 +84,14 @@ final class SlowDeletionTest {
     }
 
     @Test
-    void aCopyThatSharesItIsWhole() {
-        Path copy = folder.resolve("copy");
+    void hardLinkedSnapshotStaysIntactAfterDeletion() {
+        Path copy = directory.resolve("copy");
         store.snapshot(copy);
         deleteFirst();
-        assertFalse(store.queue(QUEUE).minOffset() == 0, "it is gone here");
+        assertFalse(
+                store.queue(QUEUE).minOffset() == 0, "the segment is deleted in the source store");
         try (LmdbGroupStore copied = open(copy)) {
-            assertEquals(3 * SEGMENT_MESSAGES, Reads.queue(copied, QUEUE, 0).size());
+            assertEquals(3 * SEGMENT_MESSAGES, StoreReads.queue(copied, QUEUE, 0).size());
         }
     }
 }

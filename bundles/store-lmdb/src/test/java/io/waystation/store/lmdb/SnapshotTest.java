@@ -9,7 +9,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.store.lmdb.CutScript.Entry;
+import io.waystation.store.lmdb.PowerCutScript.Entry;
 import io.waystation.store.lmdb.env.Folders;
 
 import org.jspecify.annotations.Nullable;
@@ -22,30 +22,30 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Snapshots of a store that is written and trimmed meanwhile, restored and compared in full. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/** Takes snapshots of a store during writes and trims, then opens and fully verifies them. */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class SnapshotTest {
     private static final long SEED = 5;
     private static final int SNAPSHOTS = 3;
     private static final int FRAMES_BETWEEN = 200;
 
-    @TempDir Path folder;
-    private final CutTruth truth = new CutTruth(SEED);
+    @TempDir Path directory;
+    private final PowerCutOracle oracle = new PowerCutOracle(SEED);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private volatile boolean isOver;
+    private volatile boolean stopped;
 
     private LmdbGroupStore open() {
-        return open(folder.resolve("group"));
+        return open(directory.resolve("group"));
     }
 
     private static LmdbGroupStore open(Path store) {
-        return CutWriter.open(store, "async", LmdbGroupStore.JOURNAL_ON_DISK);
+        return PowerCutWriter.open(store, "async", LmdbGroupStore.JOURNAL_ON_DISK);
     }
 
     @Test
-    void isTheStoreAsOfOneMoment() throws InterruptedException {
+    void capturesConsistentPointInTime() throws InterruptedException {
         try (LmdbGroupStore store = open()) {
-            CutCheck.settle(store, truth);
+            PowerCutVerifier.verifyRecovery(store, oracle);
             Thread writer = new Thread(() -> writeAll(store));
             writer.start();
             for (int i = 0; i < SNAPSHOTS; i++) {
@@ -54,38 +54,41 @@ final class SnapshotTest {
                         () ->
                                 failure.get() != null
                                         || store.appliedIndex() > before + FRAMES_BETWEEN);
-                check(store, folder.resolve("copy" + i));
+                check(store, directory.resolve("copy" + i));
             }
-            isOver = true;
+            stopped = true;
             writer.join();
             assertNull(failure.get());
             assertTrue(store.status().trimmedPosition() > 0);
-            CutCheck.all(store, truth);
+            PowerCutVerifier.verifyContent(store, oracle);
         }
     }
 
-    /** A snapshot holds at least what was applied before it was begun. */
+    /**
+     * Takes a snapshot and checks that it contains at least the frames that were applied before it
+     * started.
+     */
     private void check(LmdbGroupStore store, Path copy) {
-        long least = store.appliedIndex();
+        long appliedBefore = store.appliedIndex();
         store.snapshot(copy);
-        CutTruth then;
-        synchronized (truth) {
-            then = truth.copy();
+        PowerCutOracle expected;
+        synchronized (oracle) {
+            expected = oracle.copy();
         }
-        then.note("durable " + least);
-        then.note(CutRecording.POWER_CUT);
-        CutCheck.image(copy, then, CutFault.NONE);
+        expected.onEvent("durable " + appliedBefore);
+        expected.onEvent(PowerCutRecording.POWER_CUT);
+        PowerCutVerifier.verifyImage(copy, expected, OmittedSafeguard.NONE);
     }
 
     private void writeAll(LmdbGroupStore store) {
         try {
-            while (!isOver) {
-                synchronized (truth) {
-                    truth.note("append 2");
+            while (!stopped) {
+                synchronized (oracle) {
+                    oracle.onEvent("append 2");
                     List<LogFrame> frames =
-                            truth.script().last(2).stream().map(Entry::frame).toList();
-                    CutWriter.append(store, frames, () -> {});
-                    CutCheck.apply(store, truth.script(), truth.script().lastIndex());
+                            oracle.script().last(2).stream().map(Entry::frame).toList();
+                    PowerCutWriter.append(store, frames, () -> {});
+                    PowerCutVerifier.apply(store, oracle.script(), oracle.script().lastIndex());
                 }
             }
         } catch (RuntimeException | AssertionError failed) {
@@ -99,27 +102,30 @@ final class SnapshotTest {
         writer.start();
         RetentionTest.await(
                 () -> failure.get() != null || store.sources().segments().all().length > count);
-        isOver = true;
+        stopped = true;
         writer.join();
         assertNull(failure.get());
     }
 
     @Test
-    void refusesATargetThatIsThereAndLeavesNothingBeside() throws IOException {
-        Path copy = folder.resolve("copy");
+    void refusesExistingTargetAndLeavesNoTemporaryFiles() throws IOException {
+        Path copy = directory.resolve("copy");
         try (LmdbGroupStore store = open()) {
-            // What a snapshot leaves that was cut off.
-            Files.createDirectories(folder.resolve("copy.new").resolve("state"));
+            // Simulate the leftovers of an interrupted snapshot.
+            Files.createDirectories(directory.resolve("copy.new").resolve("state"));
             store.snapshot(copy);
             assertThrows(WaystationException.class, () -> store.snapshot(copy));
         }
-        assertEquals(List.of(copy, folder.resolve("group")), Folders.list(folder));
+        assertEquals(List.of(copy, directory.resolve("group")), Folders.list(directory));
     }
 
-    /** The state is copied first, and knows of them. */
+    /**
+     * A snapshot must include dropped segments, because the state, which is copied first, may still
+     * list them.
+     */
     @Test
-    void holdsSegmentsThatWereDroppedButNotDeleted() throws InterruptedException {
-        Path copy = folder.resolve("copy");
+    void includesSegmentsDroppedButNotYetDeleted() throws InterruptedException {
+        Path copy = directory.resolve("copy");
         try (LmdbGroupStore store = open()) {
             writeMoreSegmentsThan(2, store);
             store.sources().segments().dropBefore(Long.MAX_VALUE, segment -> {});
@@ -133,25 +139,26 @@ final class SnapshotTest {
         try (LmdbGroupStore store = open()) {
             writeMoreSegmentsThan(3, store);
         }
-        Path missing = Folders.list(folder.resolve("group").resolve("segments")).get(1);
+        Path missing = Folders.list(directory.resolve("group").resolve("segments")).get(1);
         Folders.delete(missing);
         try (GroupStore store = open()) {
             assertTrue(store.damage().orElseThrow().problem().contains(missing.toString()));
-            assertThrows(StoreDamagedException.class, () -> store.snapshot(folder.resolve("copy")));
+            assertThrows(
+                    StoreDamagedException.class, () -> store.snapshot(directory.resolve("copy")));
         }
     }
 
     @Test
     void refusesToOpenAStoreWhoseJournalIsMissingUnlessItIsACopy() throws InterruptedException {
-        Path copy = folder.resolve("copy");
+        Path copy = directory.resolve("copy");
         try (LmdbGroupStore store = open()) {
             writeMoreSegmentsThan(1, store);
             store.snapshot(copy);
         }
         open(copy).close();
         Folders.delete(copy.resolve("journal"));
-        Folders.delete(folder.resolve("group").resolve("journal"));
-        for (Path lacking : List.of(copy, folder.resolve("group"))) {
+        Folders.delete(directory.resolve("group").resolve("journal"));
+        for (Path lacking : List.of(copy, directory.resolve("group"))) {
             WaystationException refused =
                     assertThrows(WaystationException.class, () -> open(lacking));
             assertTrue(String.valueOf(refused.getMessage()).contains("journal is missing"));

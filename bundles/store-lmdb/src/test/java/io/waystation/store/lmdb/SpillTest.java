@@ -17,19 +17,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What finds no room in memory is left to the journal. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder
+/** Tests that frames that do not fit in the in-memory tail are read from the journal. */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory
 final class SpillTest {
     private static final long QUEUE = MessageEntry.queue(1, 0);
     private static final int FRAMES = 400;
     private static final long TAIL_BYTES = 4 << 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private LmdbGroupStore open() {
         return LmdbGroupStore.open(
                 new GroupName("spill"),
-                folder.resolve("group"),
+                directory.resolve("group"),
                 StoreSettings.of(
                         Map.of(
                                 "store.flush", "async",
@@ -46,7 +46,7 @@ final class SpillTest {
             checkFramesAndApply(store);
         }
         try (LmdbGroupStore store = open()) {
-            assertEquals(FRAMES, Reads.queue(store, QUEUE, 0).size());
+            assertEquals(FRAMES, StoreReads.queue(store, QUEUE, 0).size());
         }
     }
 
@@ -63,7 +63,7 @@ final class SpillTest {
     }
 
     private static void appendAll(GroupStore store) {
-        Feed feed = new Feed(store);
+        StoreFeeder feed = new StoreFeeder(store);
         for (int i = 0; i < FRAMES; i++) {
             feed.message(QUEUE, body(i), i);
             feed.append();
@@ -82,12 +82,12 @@ final class SpillTest {
             assertTrue(record.isIntact());
             assertEquals(i + 1, store.log().indexOf(record.position() + 1));
         }
-        Feed.applyRest(store);
-        List<String> found = Reads.queue(store, QUEUE, 0);
+        StoreFeeder.applyRemaining(store);
+        List<String> found = StoreReads.queue(store, QUEUE, 0);
         assertEquals(FRAMES, found.size());
         for (int i = 0; i < FRAMES; i++) {
             assertEquals(i + "=" + body(i), found.get(i));
         }
-        assertEquals(1, Reads.key(store, FRAMES / 2, 0, Long.MAX_VALUE).size());
+        assertEquals(1, StoreReads.key(store, FRAMES / 2, 0, Long.MAX_VALUE).size());
     }
 }

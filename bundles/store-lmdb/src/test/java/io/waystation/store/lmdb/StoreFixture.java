@@ -14,42 +14,49 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A store with the settings that are shipped, but that nothing goes to LMDB by time. */
-@SuppressWarnings("NullAway.Init") // JUnit sets the folder, and openFirst the rest
+/**
+ * A base class for tests that provides a store with the default settings, except that the periodic
+ * flush to LMDB is effectively disabled.
+ */
+@SuppressWarnings("NullAway.Init") // JUnit sets the directory, and openStore() sets the other
+// fields
 abstract class StoreFixture {
     static final long QUEUE = MessageEntry.queue(1, 0);
     static final long OTHER = MessageEntry.queue(1, 1);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     GroupStore store;
-    Feed feed;
+    StoreFeeder feed;
 
-    static GroupStore open(Path storeFolder) {
+    static GroupStore open(Path storeDirectory) {
         return LmdbGroupStore.open(
                 new GroupName("test"),
-                storeFolder,
+                storeDirectory,
                 StoreSettings.of(Map.of("store.lmdb.intervalMs", "600000")));
     }
 
     @BeforeEach
-    void openFirst() {
-        store = open(folder.resolve("group"));
-        feed = new Feed(store);
+    void openStore() {
+        store = open(directory.resolve("group"));
+        feed = new StoreFeeder(store);
     }
 
     @AfterEach
-    void closeLast() {
+    void closeStore() {
         store.close();
     }
 
     void reopen() {
         store.close();
-        store = open(folder.resolve("group"));
-        feed = new Feed(store);
+        store = open(directory.resolve("group"));
+        feed = new StoreFeeder(store);
     }
 
-    /** How far a read comes, and how many messages it gives. */
+    /**
+     * Reads a queue and discards the messages. Returns the next offset and the number of messages
+     * read.
+     */
     static QueueRead read(QueueIndex queue, long offset, Limits limits) {
-        return queue.read(offset, limits, Reads.ALL_TAGS, (o, m) -> true);
+        return queue.read(offset, limits, StoreReads.ALL_TAGS, (o, m) -> true);
     }
 }

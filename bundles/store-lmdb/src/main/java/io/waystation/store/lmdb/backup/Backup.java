@@ -18,43 +18,47 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 
-/** A backup of one group, in a folder of its own. Nothing here needs a node. Any thread. */
+/**
+ * The backup of one broker group, stored in its own directory. It can be verified and restored
+ * without a running node. Thread-safe.
+ */
 public final class Backup {
     private final Path folder;
     private final Manifest manifest;
 
-    private Backup(Path folder) {
-        this.folder = folder;
-        this.manifest = ManifestFile.read(folder);
+    private Backup(Path directory) {
+        this.folder = directory;
+        this.manifest = ManifestFile.read(directory);
     }
 
     /**
-     * The backups that a folder holds, one in each folder below, or is.
+     * Returns the backups in a directory: the directory itself if it is a group's backup, otherwise
+     * one for each group's subdirectory.
      *
-     * @throws WaystationException ({@code ERROR}) when there is none, or one is not whole
+     * @throws WaystationException ({@code ERROR}) if there is no backup, or one is incomplete
      */
-    public static List<Backup> in(Path folder) {
-        if (ManifestFile.isIn(folder)) {
-            return List.of(new Backup(folder));
+    public static List<Backup> in(Path directory) {
+        if (ManifestFile.isIn(directory)) {
+            return List.of(new Backup(directory));
         }
-        Optional<BackupSet> set = BackupSet.in(folder);
+        Optional<BackupSet> set = BackupSet.in(directory);
         if (set.isPresent()) {
             return set.get().groups().stream().map(Backup::new).toList();
         }
-        // Earlier releases wrote no manifest for the whole backup.
+        // Earlier releases wrote no manifest for the backup set.
         List<Backup> backups = new ArrayList<>();
-        for (Path each : Folders.list(folder)) {
+        for (Path each : Folders.list(directory)) {
             if (Files.isDirectory(each)) {
                 Check.input(
                         Files.notExists(each.resolve(BackupSet.MEMBER_MARK)),
                         "%s holds no complete backup: the manifest %s is missing",
-                        folder,
-                        folder.resolve(BackupSet.FILE_NAME));
+                        directory,
+                        directory.resolve(BackupSet.FILE_NAME));
                 backups.add(new Backup(each));
             }
         }
         if (backups.isEmpty()) {
-            throw new WaystationException(Category.ERROR, "There is no backup in " + folder);
+            throw new WaystationException(Category.ERROR, "There is no backup in " + directory);
         }
         return backups;
     }
@@ -67,7 +71,7 @@ public final class Backup {
         return manifest.origin();
     }
 
-    /** Everything before it is there. */
+    /** Returns the log position before which the backup contains all data. */
     public long position() {
         return manifest.position();
     }
@@ -80,17 +84,18 @@ public final class Backup {
         return manifest.bytes();
     }
 
-    /** As {@link #verify(BackupProgress)}, for nobody to wait for. */
+    /** Verifies the backup like {@link #verify(BackupProgress)}, without reporting progress. */
     public long verify() {
         return verify((bytes, total) -> {});
     }
 
     /**
-     * Reads every file for its checksum, then every message.
+     * Verifies the checksum of every file, and then reads every message.
      *
-     * @param progress hears how much is read of the files
-     * @return how many messages it holds
-     * @throws WaystationException ({@code ERROR}) with what is wrong, by file
+     * @param progress receives the number of file bytes read so far
+     * @return the number of messages in the backup
+     * @throws WaystationException ({@code ERROR}) if the backup is damaged; the message lists the
+     *     problem of each file
      */
     public long verify(BackupProgress progress) {
         List<String> problems = new ArrayList<>();
@@ -123,16 +128,16 @@ public final class Backup {
                     Category.ERROR,
                     "The backup in " + folder + " is damaged:\n" + String.join("\n", problems));
         }
-        return new StoredCopy(folder).countMessages() + LogTail.countMessages(folder);
+        return new SnapshotReader(folder).countMessages() + LogTail.countMessages(folder);
     }
 
     /**
-     * Copies its store to where a node finds it. What was there is there still when this fails, and
-     * is deleted when the copy is whole and in its place.
+     * Restores the backup into a store's directory. Existing data is kept if the restore fails, and
+     * is deleted only once the complete copy is in place.
      *
-     * @param replaces whether something may be there
-     * @throws WaystationException ({@code ERROR}) when something is there, the copy cannot be
-     *     written, or what was read is not what the manifest says
+     * @param replaces whether an existing store may be replaced
+     * @throws WaystationException ({@code ERROR}) if a store exists and may not be replaced, the
+     *     copy cannot be written, or a file does not match the manifest
      */
     public void restoreTo(Path store, boolean replaces) {
         install(store, replaces, this::copyTo);
@@ -145,30 +150,31 @@ public final class Backup {
     }
 
     static void install(Path store, boolean replaces, Content content) {
-        Path aside = store.resolveSibling(store.getFileName() + ".restoring");
+        Path staging = store.resolveSibling(store.getFileName() + ".restoring");
         Path old = replaced(store);
         try {
-            Folders.delete(aside);
-            content.writeTo(aside);
+            Folders.delete(staging);
+            content.writeTo(staging);
             if (replaces || Folders.list(store).isEmpty()) {
                 Folders.delete(old);
                 if (Files.exists(store)) {
                     DurableFiles.move(store, old);
                 }
             }
-            DurableFiles.move(aside, store);
+            DurableFiles.move(staging, store);
             Folders.delete(old);
         } catch (IOException e) {
-            Folders.delete(aside);
+            Folders.delete(staging);
             throw new WaystationException(
                     Category.ERROR, "The backup cannot be restored to " + store + ": " + e, e);
         }
     }
 
     /**
-     * To be asked before a store is opened: one that a restore was to replace must not begin empty.
+     * Checks that no restore into a directory was interrupted. Call it before opening a store,
+     * which would otherwise start empty.
      *
-     * @throws WaystationException ({@code FATAL}) when the restore was cut short
+     * @throws WaystationException ({@code FATAL}) if a restore was interrupted
      */
     public static void checkRestored(Path store) {
         Path old = replaced(store);
@@ -187,18 +193,18 @@ public final class Backup {
         return store.resolveSibling(store.getFileName() + ".replaced");
     }
 
-    void copyTo(Path aside) throws IOException {
+    void copyTo(Path staging) throws IOException {
         for (BackupFile file : manifest.files()) {
             if (file.path().equals(BackupSet.MEMBER_MARK)) {
                 continue;
             }
-            Path target = path(file, aside);
+            Path target = path(file, staging);
             Folders.make(Folders.parent(target));
             String sha256 = HashedCopy.copy(path(file, folder), target, count -> {});
             if (!sha256.equals(file.sha256())) {
                 throw new IOException(path(file, folder) + " is corrupt");
             }
-            Folders.force(Folders.parent(target));
+            Folders.fsync(Folders.parent(target));
         }
     }
 

@@ -18,14 +18,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The manifest of a whole backup. It is written before the first group, and again with the
- * checksums of all group manifests and of the settings after the last. Earlier releases neither
- * write nor read it. Immutable; methods fail with a {@link WaystationException} ({@code ERROR}).
+ * The manifest of a backup set, which consists of the backups of several groups and the settings.
+ * It is written before the first group, and rewritten after the last with the checksums of all
+ * group manifests and of the settings. Earlier releases neither write nor read it. Immutable;
+ * methods fail with a {@link WaystationException} ({@code ERROR}).
  *
- * <p>The text has one line {@code KEY VALUE} for each fact, and ends with its own checksum.
+ * <p>The file consists of {@code KEY VALUE} lines and ends with its own checksum.
  */
 public final class BackupSet {
-    /** The dot keeps it apart from the names of groups. */
+    /** The manifest's file name. The dot keeps it from clashing with a group's directory. */
     static final String FILE_NAME = "backup.manifest";
 
     /** An empty file in each group of a set, so that the loss of the set's manifest is noticed. */
@@ -48,7 +49,10 @@ public final class BackupSet {
         this.lines = lines;
     }
 
-    /** Reads the manifest of a directory; empty for one group or a backup of an earlier release. */
+    /**
+     * Reads the set manifest in a directory. Returns empty for the backup of a single group or one
+     * from an earlier release.
+     */
     public static Optional<BackupSet> in(Path directory) {
         Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file)) {
@@ -59,7 +63,8 @@ public final class BackupSet {
             String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
             String body = text.substring(0, text.lastIndexOf("\n" + END) + 1);
             Check.input(
-                    body.matches("(?s)" + HEAD + " [0-9]{1,9}\n.*") && text.equals(sealed(body)),
+                    body.matches("(?s)" + HEAD + " [0-9]{1,9}\n.*")
+                            && text.equals(withChecksum(body)),
                     "The manifest %s is damaged. To restore a group without it, name the group's"
                             + " directory",
                     file);
@@ -136,7 +141,10 @@ public final class BackupSet {
         checkFile(BackupSettings.IN_BACKUP, ". To restore only the groups, use --no-settings");
     }
 
-    /** Returns what the node could not confirm when it wrote the backup, for the operator. */
+    /**
+     * Returns the warnings for the operator about data that the node could not confirm when it
+     * wrote the backup.
+     */
     public List<String> warnings() {
         return values(WARNING);
     }
@@ -181,13 +189,14 @@ public final class BackupSet {
     private static void write(Path directory, List<String> lines) {
         Path file = directory.resolve(FILE_NAME);
         try {
-            DurableFiles.replace(file, sealed(String.join("\n", lines) + "\n"), OwnerOnly.FILE);
+            DurableFiles.replace(
+                    file, withChecksum(String.join("\n", lines) + "\n"), OwnerOnly.FILE);
         } catch (IOException e) {
             throw failed("write", file, e);
         }
     }
 
-    private static String sealed(String body) {
+    private static String withChecksum(String body) {
         return body + END + HashedCopy.sha256(body) + "\n";
     }
 

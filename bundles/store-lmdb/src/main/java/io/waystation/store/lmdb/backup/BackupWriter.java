@@ -20,41 +20,44 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Makes a backup of a snapshot: copies every file, so that harm to the one never is harm to the
- * other, and writes the manifest at last.
+ * Writes a backup from a snapshot. Files are copied from the store rather than linked, so that
+ * damage to the store cannot affect the backup or vice versa. The manifest is written last. Not
+ * thread-safe.
  */
 public final class BackupWriter {
     private final Path snapshot;
-    private final Path folder;
+    private final Path directory;
     private final BackupBase base;
     private final BackupProgress progress;
     private long bytesDone;
     private long bytesTotal;
 
     /**
-     * @param snapshot nobody changes it
-     * @param folder of the backup
+     * Creates a writer.
+     *
+     * @param snapshot the snapshot's directory, which no one else may modify
+     * @param directory the backup's directory
      */
-    public BackupWriter(Path snapshot, Path folder, BackupBase base, BackupProgress progress) {
+    public BackupWriter(Path snapshot, Path directory, BackupBase base, BackupProgress progress) {
         this.base = base;
         this.snapshot = snapshot;
-        this.folder = folder;
+        this.directory = directory;
         this.progress = progress;
     }
 
     /**
-     * Whether a backup may be made there: nothing is there, or an empty folder.
+     * Checks that a backup's target is either absent or an empty directory.
      *
-     * @throws WaystationException ({@code ERROR}) when not, or when that cannot be found out
+     * @throws WaystationException ({@code ERROR}) if it is neither, or if that cannot be determined
      */
-    public static void checkEmpty(Path folder) {
-        if (Files.exists(folder) && !Files.isDirectory(folder)) {
-            throw new WaystationException(Category.ERROR, folder + " is not a directory");
+    public static void checkEmpty(Path directory) {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new WaystationException(Category.ERROR, directory + " is not a directory");
         }
-        if (!Folders.list(folder).isEmpty()) {
+        if (!Folders.list(directory).isEmpty()) {
             throw new WaystationException(
                     Category.ERROR,
-                    folder
+                    directory
                             + " is not empty: a backup needs its own directory. Nothing was"
                             + " changed");
         }
@@ -82,36 +85,37 @@ public final class BackupWriter {
     }
 
     /**
-     * Copies it all. Durable on return; on failure the folder is empty.
+     * Copies the snapshot and writes the manifest. The backup is durable on return. After a
+     * failure, the directory is empty.
      *
-     * @param log of the snapshot's store; read if the origin is not confirmed
-     * @throws WaystationException ({@code ERROR})
+     * @param log the log of the snapshot's store, which is read if the origin is not confirmed
+     * @throws WaystationException ({@code ERROR}) if the backup cannot be written
      */
     public BackupSummary write(BackupOrigin origin, MessageLog log) {
-        checkEmpty(folder);
+        checkEmpty(directory);
         try {
-            OwnerOnly.createDirectories(folder);
+            OwnerOnly.createDirectories(directory);
             if (!origin.isConfirmed()) {
                 LogTail.write(snapshot, log);
             }
-            if (Files.exists(folder.resolveSibling(BackupSet.FILE_NAME))) {
+            if (Files.exists(directory.resolveSibling(BackupSet.FILE_NAME))) {
                 Files.createFile(snapshot.resolve(BackupSet.MEMBER_MARK));
             }
             Manifest manifest = new Manifest(origin, endPosition(), copyAll());
-            ManifestFile.write(folder, manifest);
+            ManifestFile.write(directory, manifest);
             return new BackupSummary(
                     manifest.position(), manifest.files().size(), manifest.bytes());
         } catch (IOException | WaystationException failed) {
-            Folders.list(folder).forEach(Folders::delete);
+            Folders.list(directory).forEach(Folders::delete);
             throw new WaystationException(
                     Category.ERROR,
-                    "The backup in " + folder + " failed: " + failed.getMessage(),
+                    "The backup in " + directory + " failed: " + failed.getMessage(),
                     failed);
         }
     }
 
     private long endPosition() {
-        long[] end = {new StoredCopy(snapshot).endPosition()};
+        long[] end = {new SnapshotReader(snapshot).endPosition()};
         LogTail.visitRecords(snapshot, record -> end[0] = record.endPosition());
         return end[0];
     }
@@ -120,27 +124,27 @@ public final class BackupWriter {
         List<Path> sources = files(snapshot);
         Map<Path, String> linked = new HashMap<>();
         for (Path source : sources) {
-            Path target = folder.resolve(name(source));
+            Path target = directory.resolve(name(source));
             OwnerOnly.createDirectories(Folders.parent(target));
             base.link(name(source), source, target).ifPresent(sha256 -> linked.put(source, sha256));
             bytesTotal += linked.containsKey(source) ? 0 : Files.size(source);
         }
-        long room = folder.toFile().getUsableSpace();
-        if (bytesTotal > room) {
+        long usableBytes = directory.toFile().getUsableSpace();
+        if (bytesTotal > usableBytes) {
             throw new IOException(
-                    "it needs " + bytesTotal + " bytes, but only " + room + " are free");
+                    "it needs " + bytesTotal + " bytes, but only " + usableBytes + " are free");
         }
         progress.copied(0, bytesTotal);
         List<BackupFile> files = new ArrayList<>();
         for (Path source : sources) {
-            Path target = folder.resolve(name(source));
+            Path target = directory.resolve(name(source));
             String sha256 = linked.get(source);
             if (sha256 == null) {
                 sha256 = HashedCopy.copy(source, target, this::copied, OwnerOnly.FILE);
                 Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
             }
             files.add(new BackupFile(name(source), Files.size(target), sha256));
-            Folders.force(Folders.parent(target));
+            Folders.fsync(Folders.parent(target));
         }
         return files;
     }
@@ -154,9 +158,9 @@ public final class BackupWriter {
         progress.copied(bytesDone, bytesTotal);
     }
 
-    /** All files in a folder and those below. */
-    static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
+    /** Returns all files in a directory tree, sorted by path. */
+    static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(path -> !Files.isDirectory(path)).sorted().toList();
         }
     }

@@ -15,11 +15,14 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.function.IntConsumer;
 
-/** Checksums of texts and files, and of what is copied. */
+/** Computes SHA-256 hashes of strings and files, optionally while copying a file. */
 final class HashedCopy {
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** One large fsync would delay the journal's fsyncs on the same disk. */
+    /**
+     * The number of bytes after which a copy is fsynced. One large fsync would delay the journal's
+     * fsyncs on the same disk.
+     */
     private static final int UNSYNCED_BYTES_MAX = 8 << 20;
 
     private HashedCopy() {}
@@ -29,7 +32,9 @@ final class HashedCopy {
     }
 
     /**
-     * @param progress hears of each piece how long it is
+     * Returns the SHA-256 hash of a file.
+     *
+     * @param progress receives the length of each chunk that is read
      */
     static String sha256(Path file, IntConsumer progress) throws IOException {
         MessageDigest digest = digest();
@@ -44,10 +49,10 @@ final class HashedCopy {
     }
 
     /**
-     * Makes a file that is a copy of another, durably.
+     * Copies a file to a new file and fsyncs the copy.
      *
-     * @param progress hears of each piece how long it is
-     * @return the checksum of what was written
+     * @param progress receives the length of each chunk that is copied
+     * @return the SHA-256 hash of the written data
      */
     static String copy(Path from, Path to, IntConsumer progress, FileAttribute<?>... attributes)
             throws IOException {

@@ -14,14 +14,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Backups of this kind of store, as a service of the node. */
+/**
+ * The OSGi service that lists and verifies backups of LMDB stores and maintains their set
+ * manifests. Stateless.
+ */
 @Component
 public final class LmdbBackupArchive implements BackupArchive, BackupSets {
 
     @Override
-    public List<StoredBackup> in(Path folder) {
-        List<Backup> backups = Backup.in(folder);
-        BackupSet.in(folder).ifPresent(BackupSet::checkSettings);
+    public List<StoredBackup> in(Path directory) {
+        List<Backup> backups = Backup.in(directory);
+        BackupSet.in(directory).ifPresent(BackupSet::checkSettings);
         return backups.stream()
                 .map(
                         backup ->
@@ -34,8 +37,8 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets {
     }
 
     @Override
-    public long verify(Path folder, BackupProgress progress) {
-        return Backup.in(folder).getFirst().verify(progress);
+    public long verify(Path directory, BackupProgress progress) {
+        return Backup.in(directory).getFirst().verify(progress);
     }
 
     @Override

@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 final class LogTail {
     private LogTail() {}
 
-    /** Adds to a snapshot the frames that the log has beyond it. */
+    /** Adds to a snapshot the log's frames that follow the snapshot's last frame. */
     static void write(Path snapshot, MessageLog log) throws IOException {
-        long first = new StoredCopy(snapshot).end().index() + 1;
+        long first = new SnapshotReader(snapshot).end().index() + 1;
         long last = log.bounds().lastIndex();
         Map<Term, Long> lastOfTerm = new HashMap<>();
         RestoreLog.write(

@@ -16,22 +16,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a backup says of itself, as text: a line for each fact, one for each file, and at last the
- * checksum of all lines before it.
+ * The manifest of a group's backup. Its text has one line per property, one line per file, and a
+ * final line with the checksum of all preceding lines.
  *
- * @param position everything before it is there
+ * @param position the log position before which the backup contains all data
  */
 record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     static final String FILE_NAME = "manifest";
 
     private static final String HEAD = "waystation-backup 1";
 
-    /** An unconfirmed backup. Earlier releases must refuse it: they would drop its log tail. */
+    /**
+     * The format version of an unconfirmed backup. Earlier releases must refuse it, because they
+     * would drop its log tail.
+     */
     private static final int VERSION = 2;
 
     private static final String HEAD_UNCONFIRMED = "waystation-backup " + VERSION;
     private static final Pattern ANY_HEAD = Pattern.compile("waystation-backup ([0-9]{1,9})");
-    private static final List<String> FACTS =
+    private static final List<String> PROPERTIES =
             List.of("node", "group", "strategy", "created", "position");
     private static final String FILE = "file";
     private static final String END = "sha256";
@@ -50,8 +53,8 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
                         origin.strategy(),
                         Instant.ofEpochMilli(origin.timeMs()),
                         position);
-        for (int i = 0; i < FACTS.size(); i++) {
-            text.append(FACTS.get(i)).append(' ').append(values.get(i)).append('\n');
+        for (int i = 0; i < PROPERTIES.size(); i++) {
+            text.append(PROPERTIES.get(i)).append(' ').append(values.get(i)).append('\n');
         }
         for (BackupFile file : files) {
             text.append("%s %s %d %s\n".formatted(FILE, file.sha256(), file.bytes(), file.path()));
@@ -60,9 +63,9 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     }
 
     /**
-     * Reads what {@link #text} has made.
+     * Parses the output of {@link #text}.
      *
-     * @throws WaystationException ({@code ERROR}) when it is anything else
+     * @throws WaystationException ({@code ERROR}) if the text is not a valid manifest
      */
     static Manifest of(String text) {
         int end = text.lastIndexOf(END + ' ');
@@ -82,32 +85,32 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
         }
         Check.input(
                 List.of(HEAD, HEAD_UNCONFIRMED).contains(lines.getFirst())
-                        && lines.size() > FACTS.size(),
+                        && lines.size() > PROPERTIES.size(),
                 "it has an unsupported version: '%s'",
                 lines.getFirst());
         List<BackupFile> files = new ArrayList<>();
-        for (String line : lines.subList(1 + FACTS.size(), lines.size())) {
+        for (String line : lines.subList(1 + PROPERTIES.size(), lines.size())) {
             String[] parts = line.split(" ", 4);
             files.add(new BackupFile(parts[3], Long.parseLong(parts[2]), parts[1]));
         }
         try {
             return new Manifest(
                     new BackupOrigin(
-                            new NodeId(fact(lines, 0)),
-                            new GroupName(fact(lines, 1)),
-                            fact(lines, 2),
-                            Instant.parse(fact(lines, 3)).toEpochMilli(),
+                            new NodeId(property(lines, 0)),
+                            new GroupName(property(lines, 1)),
+                            property(lines, 2),
+                            Instant.parse(property(lines, 3)).toEpochMilli(),
                             lines.getFirst().equals(HEAD)),
-                    Long.parseLong(fact(lines, 4)),
+                    Long.parseLong(property(lines, 4)),
                     List.copyOf(files));
         } catch (NumberFormatException | DateTimeParseException e) {
             throw new WaystationException(Category.ERROR, "it is invalid: " + e.getMessage());
         }
     }
 
-    private static String fact(List<String> lines, int number) {
+    private static String property(List<String> lines, int number) {
         String line = lines.get(1 + number);
-        String name = FACTS.get(number) + ' ';
+        String name = PROPERTIES.get(number) + ' ';
         Check.input(line.startsWith(name), "it lacks the line '%s'", name.strip());
         return line.substring(name.length());
     }

@@ -9,35 +9,39 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The manifest in a backup's folder: whole, or not there. */
+/** Reads and writes the manifest file in a backup's directory. It is written atomically. */
 final class ManifestFile {
     private static final int BYTES_MAX = 64 << 20;
 
     private ManifestFile() {}
 
-    static void write(Path folder, Manifest manifest) throws IOException {
-        DurableFiles.replace(folder.resolve(Manifest.FILE_NAME), manifest.text(), OwnerOnly.FILE);
+    static void write(Path directory, Manifest manifest) throws IOException {
+        DurableFiles.replace(
+                directory.resolve(Manifest.FILE_NAME), manifest.text(), OwnerOnly.FILE);
     }
 
-    static boolean isIn(Path folder) {
-        return Files.isRegularFile(folder.resolve(Manifest.FILE_NAME));
+    static boolean isIn(Path directory) {
+        return Files.isRegularFile(directory.resolve(Manifest.FILE_NAME));
     }
 
     /**
-     * @throws WaystationException ({@code ERROR}) when there is none, or a damaged one
+     * Reads the manifest in a directory.
+     *
+     * @throws WaystationException ({@code ERROR}) if it is missing or damaged
      */
-    static Manifest read(Path folder) {
-        Path file = folder.resolve(Manifest.FILE_NAME);
-        if (!isIn(folder)) {
+    static Manifest read(Path directory) {
+        Path file = directory.resolve(Manifest.FILE_NAME);
+        if (!isIn(directory)) {
             throw new WaystationException(
                     Category.ERROR,
-                    folder + " holds no complete backup: the manifest " + file + " is missing");
+                    directory + " holds no complete backup: the manifest " + file + " is missing");
         }
         try {
             if (Files.size(file) > BYTES_MAX) {
                 throw new IOException("it is too large");
             }
-            // A damaged byte must reach the checksum, not stop the reading.
+            // Decode leniently, so that a corrupt byte causes a checksum error rather than a
+            // decoding error.
             return Manifest.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         } catch (IOException | WaystationException e) {
             throw new WaystationException(

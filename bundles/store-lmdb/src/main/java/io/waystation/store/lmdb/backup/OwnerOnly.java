@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** The permissions of a backup, which holds messages and secrets. */
+/** Owner-only file permissions for backups, which contain messages and secrets. */
 final class OwnerOnly {
     static final FileAttribute<?> FILE = attribute("rw-------");
     private static final FileAttribute<?> DIRECTORY = attribute("rwx------");

@@ -39,7 +39,7 @@ public final class RestorePoint {
         }
 
         static End ofSnapshot(Backup backup) {
-            StoredCopy copy = new StoredCopy(backup.folder());
+            SnapshotReader copy = new SnapshotReader(backup.folder());
             StoredEnd end = copy.end();
             return new End(
                     end.index(),
@@ -63,16 +63,16 @@ public final class RestorePoint {
         this.end = end;
     }
 
-    /** Returns the end of a backup. */
+    /** Returns the restore point at the end of a backup. */
     public static RestorePoint endOf(Backup backup) {
         return new RestorePoint(backup, backup, End.of(backup));
     }
 
     /**
-     * Returns the state after the last record that was stored at or before a time.
+     * Returns the restore point after the last record that was stored at or before a time.
      *
-     * @param backup taken after that time
-     * @param base taken before that time; may be null if retention has deleted nothing yet
+     * @param backup a backup taken after that time
+     * @param base a backup taken before that time; may be null if retention has deleted nothing yet
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the backups do not cover the
      *     time
      */
@@ -111,7 +111,7 @@ public final class RestorePoint {
     /** Visits the frames of the snapshot and then of the tail, until the visitor returns false. */
     private static void visit(Backup backup, long fromIndex, Predicate<LogFrame> visitor) {
         boolean[] continues = {true};
-        new StoredCopy(backup.folder())
+        new SnapshotReader(backup.folder())
                 .visit(fromIndex, frame -> continues[0] = visitor.test(frame));
         LogTail.visit(
                 backup.folder(),
@@ -127,7 +127,7 @@ public final class RestorePoint {
     }
 
     private static End start(Instant time, Backup backup, @Nullable Backup base) {
-        StoredCopy log = new StoredCopy(backup.folder());
+        SnapshotReader log = new SnapshotReader(backup.folder());
         if (base == null) {
             Check.input(
                     log.frame(1).isPresent(),
@@ -146,7 +146,7 @@ public final class RestorePoint {
         Optional<LogFrame> common = log.frame(start.index);
         Check.input(
                 common.isPresent()
-                        && common.equals(new StoredCopy(base.folder()).frame(start.index)),
+                        && common.equals(new SnapshotReader(base.folder()).frame(start.index)),
                 "The backup in %s does not continue %s: retention has deleted the log between them,"
                         + " or they have different histories",
                 backup.folder(),
@@ -165,9 +165,11 @@ public final class RestorePoint {
     }
 
     /**
-     * Writes the store, as {@link Backup#restoreTo} does. The broker completes it when it opens it.
+     * Writes the store, as {@link Backup#restoreTo} does. The broker replays the remaining frames
+     * when it opens the store.
      *
-     * @param offsetGap how far beyond the backup new positions and offsets start; 0 reuses them
+     * @param offsetGap the distance between the end of the backup and new positions and offsets; 0
+     *     reuses the old ones
      */
     public void restoreTo(Path store, boolean replaces, long offsetGap) {
         Backup.install(

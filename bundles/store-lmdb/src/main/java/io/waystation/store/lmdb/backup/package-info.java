@@ -1,4 +1,7 @@
-/** Backups: a store's files with a manifest that knows each of them. */
+/**
+ * Creates, verifies and restores backups. A backup is a copy of a store's files with a manifest
+ * that lists the size and checksum of each.
+ */
 @NullMarked
 package io.waystation.store.lmdb.backup;
 

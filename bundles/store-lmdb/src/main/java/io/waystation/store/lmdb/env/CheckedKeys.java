@@ -9,10 +9,15 @@ import java.util.TreeMap;
 
 /** The key ranges of an immutable file in which a cursor may move safely. Thread-safe. */
 final class CheckedKeys {
-    /** With more ranges, all are forgotten and checked again when they are used. */
+    /**
+     * The maximum number of ranges. When it is reached, all ranges are discarded and are checked
+     * again on their next use.
+     */
     private static final int RANGES_MAX = 256;
 
-    /** The end of each range by its start; null is unbounded, and sorts first as a start. */
+    /**
+     * Maps the start of each range to its end. Null means unbounded, and a null start sorts first.
+     */
     private final NavigableMap<byte @Nullable [], byte @Nullable []> ranges =
             new TreeMap<>(Arrays::compareUnsigned);
 

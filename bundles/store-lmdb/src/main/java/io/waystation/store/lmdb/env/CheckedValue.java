@@ -4,15 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Values whose first four bytes are a CRC-32C over their key and their other bytes: LMDB keeps no
- * checksums of its own.
+ * Adds and verifies the checksums of LMDB values, because LMDB has none of its own. The first four
+ * bytes of a value are a CRC-32C of its key and its remaining bytes.
  */
 public final class CheckedValue {
     public static final int HEADER_LENGTH = Integer.BYTES;
 
     private CheckedValue() {}
 
-    /** Writes the checksum of a value, from its first byte to its limit. */
+    /**
+     * Computes the checksum of a value, which extends to the buffer's limit, and stores it in the
+     * first four bytes.
+     */
     public static void seal(ByteBuffer key, ByteBuffer value) {
         value.putInt(0, crcOf(key, value));
     }

@@ -20,23 +20,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One LMDB environment with one unnamed database, opened with LMDB's default, durable flags.
- * Counted: it is unmapped when its owner has {@linkplain #retire retired} it and the last view of
- * it is closed, never under a reader. Thread-safe; one write transaction at a time.
+ * An LMDB environment with one unnamed database, opened with LMDB's default, durable flags. It is
+ * reference-counted, and is unmapped only after its owner has {@linkplain #retire retired} it and
+ * its last view is closed, so never during a read. Thread-safe; only one write transaction runs at
+ * a time.
  */
 public final class Environment {
-    /** The name of the file in an environment's folder. */
+    /** The name of the data file in an environment's directory. */
     public static final String DATA_FILE = "data.mdb";
 
     private static final int READERS_MAX = 1024;
     private static final int IDLE_VIEWS_MAX = 16;
 
-    /** LMDB's table of readers; with more than it asks for, LMDB leaves the file as it is. */
+    /**
+     * The file that holds LMDB's reader table. LMDB does not resize it if it is larger than
+     * required.
+     */
     private static final String LOCK_FILE = "lock.mdb";
 
     private static final int LOCK_BYTES = READERS_MAX * 64 + 4096;
 
-    /** How long a reopening waits for readers. */
+    /** The timeout for readers to finish before the environment is reopened. */
     private static final long READERS_TIMEOUT_S = 10;
 
     private final PageGuard guard;
@@ -54,25 +58,25 @@ public final class Environment {
     }
 
     /**
-     * Opens an environment, making it when the folder holds none. What can be read in it is durable
-     * when this returns, also what a process was about to commit when it was killed.
+     * Opens an environment for writing, creating it if necessary. All its content is durable on
+     * return, including a commit that a killed process had not yet fsynced.
      *
-     * @param mapBytes the most it can grow to; takes address space only
-     * @throws LmdbException when it cannot be opened
-     * @throws WaystationException ({@code RETRY}) when its folder or lock file cannot be made
+     * @param mapBytes the maximum size, which reserves only address space
+     * @throws LmdbException if the environment cannot be opened
+     * @throws WaystationException ({@code RETRY}) if its directory or lock file cannot be created
      */
     public static Environment openForWriting(PageGuard guard, long mapBytes) {
-        Path folder = guard.directory();
+        Path directory = guard.directory();
         try {
-            Files.createDirectories(folder);
-            allocateLockFile(folder.resolve(LOCK_FILE));
+            Files.createDirectories(directory);
+            allocateLockFile(directory.resolve(LOCK_FILE));
         } catch (IOException failed) {
             throw new WaystationException(
                     Category.RETRY,
-                    "Cannot create the directory " + folder + ": " + failed,
+                    "Cannot create the directory " + directory + ": " + failed,
                     failed);
         }
-        if (folder.resolve(DATA_FILE).toFile().length() > 0) {
+        if (directory.resolve(DATA_FILE).toFile().length() > 0) {
             guard.checkBeforeOpen(false);
         }
         Environment opened = open(guard, mapBytes, EnvFlags.MDB_NOTLS);
@@ -81,8 +85,8 @@ public final class Environment {
     }
 
     /**
-     * LMDB makes the file by its length only and writes to it through memory: on a full disk that
-     * is the end of the process (SIGBUS). So all of it is written before.
+     * Writes the lock file in full. LMDB would create it as a sparse file and write to it through a
+     * memory mapping, which kills the process with SIGBUS on a full disk.
      */
     private static void allocateLockFile(Path file) throws IOException {
         if (!Files.exists(file) || Files.size(file) < LOCK_BYTES) {
@@ -90,7 +94,7 @@ public final class Environment {
         }
     }
 
-    /** Opens an environment that nobody writes any more. */
+    /** Opens an environment that is no longer written, read-only and without locking. */
     public static Environment openForReading(PageGuard guard, long mapBytes) {
         guard.checkBeforeOpen(true);
         return open(
@@ -100,8 +104,8 @@ public final class Environment {
     private static Environment open(PageGuard guard, long mapBytes, EnvFlags... flags) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // The native library is looked up through the context loader at first use; in OSGi only
-        // the loader of its bundle sees it.
+        // The binding loads its native library through the context class loader on first use, and
+        // in OSGi only its own bundle's loader can find the library.
         thread.setContextClassLoader(Env.class.getClassLoader());
         try {
             Env<ByteBuffer> env =
@@ -116,7 +120,7 @@ public final class Environment {
                 throw failed;
             }
         } catch (LmdbException failed) {
-            throw Failures.isDamage(failed)
+            throw LmdbErrors.isDamage(failed)
                     ? guard.damaged(String.valueOf(failed.getMessage()))
                     : failed;
         } finally {
@@ -129,9 +133,10 @@ public final class Environment {
     }
 
     /**
-     * A view of this moment; null when the environment is closed or about to be.
+     * Starts a read transaction. Returns null if the environment is closed or closing.
      *
-     * @throws LmdbException when LMDB refuses, for instance with too many readers
+     * @throws LmdbException if LMDB cannot start the transaction, for example because there are too
+     *     many readers
      */
     public @Nullable ReadView tryRead() {
         if (!tryRetain()) {
@@ -150,13 +155,19 @@ public final class Environment {
         }
     }
 
-    /** Begins a change; waits for one that is under way. The owner must not retire meanwhile. */
+    /**
+     * Starts a write transaction, after waiting for any current one to end. The owner must not
+     * retire the environment until the transaction is closed.
+     */
     public WriteTxn write() {
         guard.requireIntact();
         return new WriteTxn(guard, database, env.txnWrite());
     }
 
-    /** Copies the environment as of one moment into an empty folder, while it is used. */
+    /**
+     * Writes a consistent copy of the environment into an empty directory. Other threads may keep
+     * using the environment.
+     */
     public void copyTo(Path target) {
         if (!tryRetain()) {
             throw new WaystationException(Category.ERROR, "The store is closed");
@@ -168,7 +179,10 @@ public final class Environment {
         }
     }
 
-    /** Ends the owner's use: the last view that is closed unmaps it. Idempotent. */
+    /**
+     * Releases the owner's reference. The environment is unmapped when its last view is closed.
+     * Idempotent.
+     */
     public void retire() {
         if (isRetired.compareAndSet(false, true)) {
             release();
@@ -194,7 +208,7 @@ public final class Environment {
                 Category.FATAL, "Cannot reopen " + guard.directory() + ": a read is still running");
     }
 
-    void giveBack(ReadView view) {
+    void returnToPool(ReadView view) {
         view.reset();
         if (!idle.offer(view)) {
             view.free();
@@ -223,7 +237,10 @@ public final class Environment {
         }
     }
 
-    /** False after the last view of a retired one was closed: its file may be cut. */
+    /**
+     * Returns whether the file is still mapped. Once a retired environment's last view is closed,
+     * this is false and the file may be truncated.
+     */
     public boolean isMapped() {
         return unmapped.getCount() > 0;
     }

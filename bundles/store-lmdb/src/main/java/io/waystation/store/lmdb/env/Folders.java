@@ -12,34 +12,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folders as a crash leaves them. */
+/**
+ * Directory operations for crash-safe storage. I/O errors are thrown as {@code FATAL} exceptions.
+ */
 public final class Folders {
 
     private Folders() {}
 
     /**
-     * Makes a folder with its parents where they do not exist, durably: also what somebody else
-     * made just before.
+     * Creates a directory and its missing parents, and fsyncs all writable ancestors. The directory
+     * is therefore durable even if another process has just created it.
      */
-    public static void make(Path folder) {
+    public static void make(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.FATAL, "Cannot create the directory " + folder, failed);
+                    Category.FATAL, "Cannot create the directory " + directory, failed);
         }
-        Path above = folder.toAbsolutePath().getParent();
-        while (above != null && Files.isWritable(above)) {
-            force(above);
-            above = above.getParent();
+        Path ancestor = directory.toAbsolutePath().getParent();
+        while (ancestor != null && Files.isWritable(ancestor)) {
+            fsync(ancestor);
+            ancestor = ancestor.getParent();
         }
     }
 
-    /**
-     * Makes durable that a file or folder was made in, renamed in or removed from a folder, or,
-     * given a file, its bytes.
-     */
-    public static void force(Path path) {
+    /** Fsyncs a file's content, or the creations, renames and deletions in a directory. */
+    public static void fsync(Path path) {
         try {
             DurableFiles.fsync(path);
         } catch (IOException failed) {
@@ -47,36 +46,36 @@ public final class Folders {
         }
     }
 
-    /** The folder that holds a file or folder. */
+    /** Returns the parent directory of a path, or the path itself if it is a root. */
     public static Path parent(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         return parent == null ? path : parent;
     }
 
-    /** Removes a folder of files, if it is there. */
-    public static void delete(Path folder) {
+    /** Deletes a directory recursively, if it exists. */
+    public static void delete(Path directory) {
         try {
-            for (Path file : list(folder)) {
+            for (Path file : list(directory)) {
                 if (Files.isDirectory(file)) {
                     delete(file);
                 } else {
                     Files.deleteIfExists(file);
                 }
             }
-            Files.deleteIfExists(folder);
+            Files.deleteIfExists(directory);
         } catch (IOException failed) {
-            throw new WaystationException(Category.FATAL, "Cannot delete " + folder, failed);
+            throw new WaystationException(Category.FATAL, "Cannot delete " + directory, failed);
         }
     }
 
-    /** What a folder holds, by name; nothing when it is not there. */
-    public static List<Path> list(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
+    /** Returns a directory's entries sorted by name, or an empty list if it does not exist. */
+    public static List<Path> list(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
             return new ArrayList<>(files.sorted().toList());
-        } catch (NoSuchFileException notThere) {
+        } catch (NoSuchFileException absent) {
             return new ArrayList<>();
         } catch (IOException failed) {
-            throw new WaystationException(Category.FATAL, "Cannot list " + folder, failed);
+            throw new WaystationException(Category.FATAL, "Cannot list " + directory, failed);
         }
     }
 }

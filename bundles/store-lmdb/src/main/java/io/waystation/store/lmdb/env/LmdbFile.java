@@ -13,11 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reads an LMDB file with plain reads. LMDB maps the file and trusts its content, so a damaged or
- * missing page can abort the process. Not thread-safe.
+ * Reads an LMDB file with ordinary file I/O. LMDB itself maps the file and trusts its content, so a
+ * damaged or missing page can abort the process. Not thread-safe.
  *
  * <p>The file starts with two meta pages, which commits overwrite alternately. The offsets are
- * those of LMDB 0.9 on 64 bits, in native byte order.
+ * those of LMDB 0.9 on 64-bit platforms, in native byte order.
  */
 final class LmdbFile implements AutoCloseable {
     static final int PAGE_HEADER_LENGTH = 16;
@@ -32,7 +32,10 @@ final class LmdbFile implements AutoCloseable {
     private static final int TRANSACTION_AT = LAST_PAGE_AT + 8;
     private static final int META_LENGTH = TRANSACTION_AT + 8;
 
-    /** Unlike a channel, it is not closed when the reading thread is interrupted. */
+    /**
+     * The open file. Unlike a {@code FileChannel}, it is not closed when the reading thread is
+     * interrupted.
+     */
     private final RandomAccessFile file;
 
     /** A B-tree; {@code pages} counts its branch and leaf pages. */

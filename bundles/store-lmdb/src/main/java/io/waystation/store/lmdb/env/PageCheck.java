@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One walk over the trees of an LMDB file with plain reads, which finds the pages that a cursor
- * must not visit. If the file is being written, the caller holds a read transaction. Not
+ * Traverses the B-trees of an LMDB file with ordinary file I/O, to find the invalid pages that a
+ * cursor must not visit. If the file is being written, the caller must hold a read transaction. Not
  * thread-safe.
  */
 final class PageCheck {
@@ -41,8 +41,10 @@ final class PageCheck {
     private long firstBadPage = NO_PAGE;
 
     /**
-     * @param freesValues whether large values are replaced; only then does LMDB read the headers of
-     *     their overflow pages
+     * Creates a check of one commit.
+     *
+     * @param freesValues whether large values in the file are replaced; only then does LMDB read
+     *     the headers of their overflow pages
      */
     PageCheck(LmdbFile file, Meta meta, boolean freesValues) throws IOException {
         this.file = file;
@@ -51,13 +53,16 @@ final class PageCheck {
         this.freesValues = freesValues;
     }
 
-    /** Limits the walk to about so many bytes, starting at a key or, if null, at the beginning. */
+    /**
+     * Limits the traversal to about {@code stepBytes}, starting at the given key, or at the first
+     * key if it is null.
+     */
     void limit(byte @Nullable [] key, long stepBytes) {
         fromKey = key;
         bytesMax = stepBytes;
     }
 
-    /** Walks the trees; returns null if they are intact. */
+    /** Traverses the trees and returns their damage, or null if they are intact. */
     @Nullable PageDamage run(Path path) throws IOException {
         if (fromKey == null) {
             isFreeTree = true;
@@ -126,7 +131,9 @@ final class PageCheck {
         return bytes;
     }
 
-    /** Returns where a limited walk continues, or null if it has reached the end. */
+    /**
+     * Returns the key at which a limited traversal continues, or null if it has reached the end.
+     */
     byte @Nullable [] nextKey() {
         return nextKey;
     }
@@ -224,7 +231,10 @@ final class PageCheck {
                         || isFreeList(run.position(PAGE_HEADER_LENGTH).slice().order(run.order())));
     }
 
-    /** A count and that many descending page numbers. */
+    /**
+     * Returns whether a value is a valid free list: a count followed by that many descending page
+     * numbers.
+     */
     private boolean isFreeList(ByteBuffer list) {
         long count = list.limit() < Long.BYTES ? -1 : list.getLong(0);
         if (count < 0 || count >= list.limit() / Long.BYTES) {

@@ -14,12 +14,12 @@ import java.util.List;
  */
 record PageDamage(String problem, List<KeyGap> gaps, boolean isTruncated) {
 
-    /** A file of which nothing can be read. */
+    /** Returns the damage of a file that is entirely unreadable. */
     static PageDamage total(String problem) {
         return new PageDamage(problem, List.of(new KeyGap(null, null)), false);
     }
 
-    /** How a cursor moves from or to a key. */
+    /** A cursor movement relative to a key. */
     enum Move {
         SEARCH,
         NEXT,

@@ -13,8 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps LMDB away from the invalid pages of one file, on which it would abort the process. A file
- * with such pages is no longer written, and its other keys remain readable. Thread-safe.
+ * Keeps LMDB from accessing the invalid pages of one file, which would abort the process. A file
+ * with invalid pages is no longer written, but the keys on its other pages remain readable.
+ * Thread-safe.
  */
 public final class PageGuard {
     private final Path path;
@@ -22,7 +23,10 @@ public final class PageGuard {
     private final boolean freesValues;
     private volatile @Nullable PageDamage damage;
 
-    /** Set while each read must check its own pages. */
+    /**
+     * The key ranges checked so far. It is non-null only while pages are checked lazily, by each
+     * read.
+     */
     private volatile @Nullable CheckedKeys checkedKeys;
 
     private volatile boolean isChecked;
@@ -44,15 +48,15 @@ public final class PageGuard {
     }
 
     /** Records that the file is damaged, and returns the error. */
-    public StoreDamagedException damaged(String what) {
-        return health.damaged(path + " is damaged: " + what);
+    public StoreDamagedException damaged(String problem) {
+        return health.damaged(path + " is damaged: " + problem);
     }
 
     public boolean hasInvalidPages() {
         return damage != null;
     }
 
-    /** Announces that the file may be deleted, which is then not damage. */
+    /** Marks the file as closed, so that its later deletion is not reported as damage. */
     public void close() {
         isClosed = true;
     }
@@ -61,7 +65,7 @@ public final class PageGuard {
         return isClosed;
     }
 
-    /** Throws if invalid pages are known. */
+    /** Throws a {@link StoreDamagedException} if invalid pages have been found. */
     public void requireIntact() {
         PageDamage known = damage;
         if (known != null) {
@@ -94,7 +98,7 @@ public final class PageGuard {
         try (LmdbFile file = LmdbFile.open(path)) {
             Meta meta = meta(file);
             if (!new PageCheck(file, meta, freesValues).runAround(bytes, checked)) {
-                // Only a complete walk yields all key ranges.
+                // Only a complete traversal finds all damaged key ranges.
                 checkAll(file, meta);
             }
         } catch (IOException e) {
@@ -106,14 +110,15 @@ public final class PageGuard {
 
     /**
      * Checks the meta pages and, if the store's health requires it, the trees. Read-only files are
-     * opened by the threads that serve clients, so a large one is checked piecemeal as it is read.
+     * opened on the threads that serve clients, so a large one is checked lazily as it is read.
      */
     void checkBeforeOpen(boolean isReadOnly) {
         PageDamage known = damage;
         if (known == null || !known.isTruncated()) {
             try (LmdbFile file = LmdbFile.open(path)) {
                 Meta meta = meta(file);
-                // An intact file can be short too: LMDB does not write pages that it freed at once.
+                // An intact file can also be short, because LMDB does not write pages that were
+                // freed in the transaction that allocated them.
                 boolean isShort = meta.lastPage() >= file.length() / meta.pageBytes();
                 boolean isRequired = isShort || (!isChecked && health.isSuspect());
                 long pages = meta.main().pages() + meta.free().pages();
@@ -181,7 +186,7 @@ public final class PageGuard {
                 PageCheck check = new PageCheck(file, meta, freesValues);
                 check.limit(nextKey, ValueScrub.STEP_BYTES);
                 if (check.run(path) != null) {
-                    // Only a complete walk yields all key ranges.
+                    // Only a complete traversal finds all damaged key ranges.
                     checkAll(file, meta);
                     requireIntact();
                 }

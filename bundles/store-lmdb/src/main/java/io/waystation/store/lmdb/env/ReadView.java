@@ -5,7 +5,10 @@ import org.lmdbjava.Txn;
 
 import java.nio.ByteBuffer;
 
-/** One moment of an environment; keeps it mapped until it is closed. Used again by its pool. */
+/**
+ * A read transaction, which sees a consistent snapshot of an environment and keeps the environment
+ * mapped until it is closed. Instances are pooled and reused.
+ */
 public final class ReadView extends View {
     private final Environment environment;
 
@@ -30,6 +33,6 @@ public final class ReadView extends View {
 
     @Override
     public void close() {
-        environment.giveBack(this);
+        environment.returnToPool(this);
     }
 }

@@ -29,10 +29,13 @@ public final class StoreHealth {
     private static final String DAMAGED = "damaged";
     private static final String IN_USE = "in-use";
 
-    /** Tree pages that are checked when their file is opened; bounds the delay of first reads. */
+    /**
+     * The total number of tree pages that are checked when files are opened, even after a clean
+     * shutdown. It limits the latency of the first reads.
+     */
     private static final long ROUTINE_PAGES_MAX = 4096;
 
-    /** Null for a copy, in which nothing is written. */
+    /** The store's directory, or null for a snapshot or backup, to which no markers are written. */
     private final @Nullable Path directory;
 
     private final boolean mayHaveAborted;
@@ -46,7 +49,10 @@ public final class StoreHealth {
         this.mayHaveAborted = mayHaveAborted;
     }
 
-    /** Returns the health of a file that belongs to no open store. It is always checked. */
+    /**
+     * Returns an instance for files that belong to no open store. Such files are always checked in
+     * full.
+     */
     public static StoreHealth ofCopy() {
         return new StoreHealth(null, true);
     }
@@ -80,7 +86,10 @@ public final class StoreHealth {
         return mayHaveAborted || damage != null;
     }
 
-    /** Returns whether a file with so many tree pages is checked as a whole, and counts them. */
+    /**
+     * Deducts a file's tree pages from the budget for routine checks, if they fit, and returns
+     * whether the file is to be checked in full.
+     */
     public boolean takeRoutinePages(long pages) {
         return directory == null
                 || routinePagesLeft.getAndUpdate(left -> left < pages ? left : left - pages)
@@ -96,9 +105,10 @@ public final class StoreHealth {
         return record(new StoreDamagedException(Category.ERROR, problem));
     }
 
-    /** Records a finding and returns it. Only the first one is written to the disk. */
+    /** Records damage and returns the given exception. Only the first damage is written to disk. */
     public synchronized StoreDamagedException record(StoreDamagedException found) {
-        // A read that races with closing fails in the same way as one that meets a missing file.
+        // Ignore errors after close: a read that races with closing fails just like a read of a
+        // missing file.
         if (isClosed || directory == null) {
             return found;
         }
@@ -116,7 +126,10 @@ public final class StoreHealth {
         return found;
     }
 
-    /** Forgets the damage after a complete verification, unless more was found meanwhile. */
+    /**
+     * Clears the recorded damage after a complete verification, unless more damage was found in the
+     * meantime.
+     */
     public synchronized void verified(StoreDamage knownAtStart) {
         if (directory != null && !isClosed && knownAtStart.equals(damage)) {
             try {

@@ -34,7 +34,10 @@ final class TreePage {
         this.isLeaf = isLeaf;
     }
 
-    /** Returns whether this is the header of an overflow run of at least so many pages. */
+    /**
+     * Returns whether a header starts an overflow run with the given page number and a length
+     * within the given limits.
+     */
     static boolean isOverflow(ByteBuffer header, long number, long pagesMin, long pagesMax) {
         long pages = Integer.toUnsignedLong(header.getInt(LOWER_AT));
         return header.getLong(0) == number

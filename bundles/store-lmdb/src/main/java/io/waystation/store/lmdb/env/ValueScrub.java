@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * thread-safe.
  */
 public final class ValueScrub {
-    /** The amount after which a step ends. */
+    /** The number of bytes after which a step ends. */
     public static final int STEP_BYTES = 1 << 20;
 
     private final int endTag;
@@ -22,7 +22,10 @@ public final class ValueScrub {
         this.endTag = endTag;
     }
 
-    /** See {@link StoreScrub#step}. */
+    /**
+     * Verifies the next values and returns the number of bytes read, as {@link StoreScrub#step}
+     * specifies.
+     */
     public long step(View view) {
         if (isDone) {
             return StoreScrub.DONE;

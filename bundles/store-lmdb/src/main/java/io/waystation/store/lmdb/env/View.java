@@ -15,9 +15,10 @@ import org.lmdbjava.Txn;
 import java.nio.ByteBuffer;
 
 /**
- * What a transaction sees of its environment: keys in unsigned byte order. A search leaves the view
- * at the key it found; {@link #key} and {@link #value} are memory of LMDB, to be read only until
- * the next search, and slices of them until the view is closed. For one thread at a time.
+ * A cursor over the keys that a transaction sees, in unsigned byte order. A successful search
+ * positions the cursor at the key found. {@link #key} and {@link #value} return buffers over LMDB's
+ * memory that are valid until the next search; slices of them are valid until the view is closed.
+ * Only one thread at a time may use a view.
  */
 public abstract sealed class View implements AutoCloseable permits ReadView, WriteTxn {
     private static final int KEY_BYTES_MAX = 511;
@@ -26,7 +27,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     final Dbi<ByteBuffer> database;
     final Txn<ByteBuffer> txn;
     final Cursor<ByteBuffer> cursor;
-    private final ByteBuffer sought = ByteBuffer.allocateDirect(KEY_BYTES_MAX);
+    private final ByteBuffer keyBuffer = ByteBuffer.allocateDirect(KEY_BYTES_MAX);
 
     View(PageGuard guard, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
         this.guard = guard;
@@ -35,35 +36,46 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
         this.cursor = database.openCursor(txn);
     }
 
-    /** This view's buffer for the next key, cleared; the searches take it flipped. */
+    /**
+     * Clears and returns this view's reusable key buffer. Flip it before passing it to a search.
+     */
     public final ByteBuffer newKey() {
-        return sought.clear();
+        return keyBuffer.clear();
     }
 
-    /** Goes to exactly this key. */
+    /** Moves to the given key, and returns whether it exists. */
     public final boolean exact(ByteBuffer key) {
         return get(key, GetOp.MDB_SET_KEY);
     }
 
-    /** Goes to the greatest key at or before this one, if it starts as this one does. */
+    /**
+     * Moves to the greatest key less than or equal to the given key. Returns whether there is one
+     * that shares its first {@code prefixLength} bytes.
+     */
     public final boolean floor(ByteBuffer key, int prefixLength) {
         if (get(key, GetOp.MDB_SET_RANGE)) {
             if (cursor.key().equals(key)) {
                 return true;
             }
-            return seek(SeekOp.MDB_PREV) && startsAs(key, prefixLength);
+            return seek(SeekOp.MDB_PREV) && hasPrefixOf(key, prefixLength);
         }
-        return seek(SeekOp.MDB_LAST) && startsAs(key, prefixLength);
+        return seek(SeekOp.MDB_LAST) && hasPrefixOf(key, prefixLength);
     }
 
-    /** Goes to the smallest key at or behind this one, if it starts as this one does. */
+    /**
+     * Moves to the smallest key greater than or equal to the given key. Returns whether there is
+     * one that shares its first {@code prefixLength} bytes.
+     */
     public final boolean ceiling(ByteBuffer key, int prefixLength) {
-        return get(key, GetOp.MDB_SET_RANGE) && startsAs(key, prefixLength);
+        return get(key, GetOp.MDB_SET_RANGE) && hasPrefixOf(key, prefixLength);
     }
 
-    /** Goes to the next key, if it starts as the given one does. */
+    /**
+     * Moves to the next key. Returns whether there is one that shares its first {@code
+     * prefixLength} bytes with the given key.
+     */
     public final boolean next(ByteBuffer key, int prefixLength) {
-        return seek(SeekOp.MDB_NEXT) && startsAs(key, prefixLength);
+        return seek(SeekOp.MDB_NEXT) && hasPrefixOf(key, prefixLength);
     }
 
     private boolean get(ByteBuffer key, GetOp operation) {
@@ -76,7 +88,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     private boolean seek(SeekOp operation) {
-        // The last key is sought only after a search behind it, which has been checked.
+        // MDB_LAST needs no check: it only follows a search past the last key, which was checked.
         if (guard.checksMoves() && operation != SeekOp.MDB_LAST) {
             guard.checkMove(operation == SeekOp.MDB_NEXT ? Move.NEXT : Move.PREVIOUS, cursor.key());
         }
@@ -88,7 +100,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     private WaystationException unreadable(LmdbException failed) {
-        return Failures.isDamage(failed)
+        return LmdbErrors.isDamage(failed)
                 ? damaged(String.valueOf(failed.getMessage()))
                 : new WaystationException(
                         Category.ERROR,
@@ -97,8 +109,8 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     /** Records that this view's file is damaged, and returns the error. */
-    public final StoreDamagedException damaged(String what) {
-        return guard.damaged(what);
+    public final StoreDamagedException damaged(String problem) {
+        return guard.damaged(problem);
     }
 
     public final ByteBuffer key() {
@@ -109,7 +121,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
         return cursor.val();
     }
 
-    private boolean startsAs(ByteBuffer key, int prefixLength) {
+    private boolean hasPrefixOf(ByteBuffer key, int prefixLength) {
         ByteBuffer found = cursor.key();
         if (found.remaining() < prefixLength) {
             return false;

@@ -6,7 +6,10 @@ import org.lmdbjava.Txn;
 
 import java.nio.ByteBuffer;
 
-/** A change of an environment, as one step. Without {@link #commit} it never was. */
+/**
+ * An atomic write transaction. Closing it without {@link #commit} discards its changes. Not
+ * thread-safe.
+ */
 public final class WriteTxn extends View {
 
     WriteTxn(PageGuard guard, Dbi<ByteBuffer> database, Txn<ByteBuffer> txn) {
@@ -17,12 +20,15 @@ public final class WriteTxn extends View {
         database.put(txn, key, value);
     }
 
-    /** Room for a value, to be filled before the next operation. */
+    /**
+     * Reserves space for a value. The caller must fill the returned buffer before the next
+     * operation.
+     */
     public ByteBuffer reserve(ByteBuffer key, int length) {
         return database.reserve(txn, key, length);
     }
 
-    /** As {@link #reserve}, for a key behind all others. */
+    /** Reserves space like {@link #reserve}, for a key that is greater than all existing keys. */
     public ByteBuffer append(ByteBuffer key, int length) {
         return database.reserve(txn, key, length, PutFlags.MDB_APPEND);
     }
@@ -36,7 +42,10 @@ public final class WriteTxn extends View {
         database.drop(txn);
     }
 
-    /** Durable on return, with the flags that an environment is opened with. */
+    /**
+     * Commits the transaction. It is durable on return, because environments use LMDB's default
+     * flags.
+     */
     public void commit() {
         cursor.close();
         txn.commit();

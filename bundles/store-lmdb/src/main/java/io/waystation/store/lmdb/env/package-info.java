@@ -1,4 +1,7 @@
-/** LMDB environments that can be read and closed at the same time, and transactions on them. */
+/**
+ * LMDB environments that can be closed safely during concurrent reads, their transactions, and the
+ * checks that keep LMDB from accessing damaged pages.
+ */
 @NullMarked
 package io.waystation.store.lmdb.env;
 

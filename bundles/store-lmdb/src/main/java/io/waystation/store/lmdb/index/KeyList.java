@@ -4,30 +4,36 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Keys of messages that LMDB does not hold yet, in the order they were applied. The applying thread
- * adds; any thread reads, and leaves out what stands behind the applied position.
+ * The key hashes and positions of messages that are not yet in LMDB, in apply order. Only the
+ * applying thread adds entries. Any thread may read, and must ignore entries beyond the applied
+ * position.
  */
 public final class KeyList {
-    private static final int FIRST_CAPACITY = 64;
+    private static final int INITIAL_CAPACITY = 64;
 
-    private int[] hashes = new int[FIRST_CAPACITY];
-    private long[] positions = new long[FIRST_CAPACITY];
+    private int[] hashes = new int[INITIAL_CAPACITY];
+    private long[] positions = new long[INITIAL_CAPACITY];
     private volatile int count;
 
-    /** Half of a key's hash: what the index knows of it. Others may share it. */
-    public static int shortened(long keyHash) {
+    /**
+     * Folds a 64-bit key hash into the 32 bits that the index stores. Different keys can collide.
+     */
+    public static int fold(long keyHash) {
         return (int) (keyHash ^ (keyHash >>> Integer.SIZE));
     }
 
-    /** For the applying thread only; seen after {@link #publish}. */
-    public int add(int at, long keyHash, long position) {
-        if (at == hashes.length) {
-            hashes = Arrays.copyOf(hashes, at * 2);
-            positions = Arrays.copyOf(positions, at * 2);
+    /**
+     * Stores an entry at the given slot and returns the next slot. The entry becomes visible after
+     * {@link #publish}. Only the applying thread may call this method.
+     */
+    public int add(int slot, long keyHash, long position) {
+        if (slot == hashes.length) {
+            hashes = Arrays.copyOf(hashes, slot * 2);
+            positions = Arrays.copyOf(positions, slot * 2);
         }
-        hashes[at] = shortened(keyHash);
-        positions[at] = position;
-        return at + 1;
+        hashes[slot] = fold(keyHash);
+        positions[slot] = position;
+        return slot + 1;
     }
 
     public void publish(int newCount) {
@@ -47,9 +53,9 @@ public final class KeyList {
     }
 
     /**
-     * Hands over the positions of a hash within {@code [from, to)}, the last first.
+     * Visits the positions of a hash within {@code [from, to)}, newest first.
      *
-     * @return false when the visitor ended the walk
+     * @return false if the visitor stopped the iteration
      */
     public boolean walk(int hash, long from, long to, LongPredicate visitor) {
         for (int i = count - 1; i >= 0; i--) {

@@ -7,11 +7,11 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /**
- * A run of messages that LMDB does not hold yet. The applying thread adds; any thread reads, and
- * leaves out what stands behind the applied position.
+ * An in-memory run of messages that are not yet in LMDB. Only the applying thread adds messages.
+ * Any thread may read, and must ignore messages beyond the applied position.
  */
 public final class QueueRun implements Run {
-    private static final int FIRST_CAPACITY = 4;
+    private static final int INITIAL_CAPACITY = 4;
     private static final VarHandle COUNT;
 
     static {
@@ -26,14 +26,16 @@ public final class QueueRun implements Run {
     private final long generation;
     private final long firstOffset;
     private final long previousNext;
-    private long[] positions = new long[FIRST_CAPACITY];
-    private int[] tagsHashes = new int[FIRST_CAPACITY];
+    private long[] positions = new long[INITIAL_CAPACITY];
+    private int[] tagsHashes = new int[INITIAL_CAPACITY];
     private int count;
     private volatile @Nullable QueueRun older;
 
     /**
-     * @param generation that the run belongs to
-     * @param older the run before it, if that is in memory, too
+     * Creates an empty run.
+     *
+     * @param generation the number of the generation to which the run belongs
+     * @param older the queue's previous run, or null if it is not in memory
      */
     public QueueRun(
             long queue,
@@ -48,7 +50,7 @@ public final class QueueRun implements Run {
         this.older = older;
     }
 
-    /** For the applying thread only. */
+    /** Appends a message. Only the applying thread may call this method. */
     public void add(long position, int tagsHash) {
         int at = count;
         if (at == positions.length) {
@@ -72,8 +74,8 @@ public final class QueueRun implements Run {
         return older;
     }
 
-    /** Lets go of the runs before this one, which LMDB holds now. */
-    public void forgetOlder() {
+    /** Unlinks the older runs once they are in LMDB. */
+    public void unlinkOlder() {
         older = null;
     }
 
@@ -83,7 +85,7 @@ public final class QueueRun implements Run {
     }
 
     @Override
-    public long previousNext() {
+    public long previousEndOffset() {
         return previousNext;
     }
 

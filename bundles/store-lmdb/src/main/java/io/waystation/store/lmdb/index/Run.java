@@ -1,19 +1,22 @@
 package io.waystation.store.lmdb.index;
 
-/** Messages of one queue with consecutive offsets: where each stands, and its tags. */
+/**
+ * The index entries of one queue for a range of consecutive offsets: each message's log position
+ * and tags hash.
+ */
 public interface Run {
 
     long firstOffset();
 
     /**
-     * The offset that followed the message before this run: what lies between it and {@link
-     * #firstOffset} is a hole.
+     * Returns the offset after the last message before this run. Any offsets from there up to
+     * {@link #firstOffset} are a gap.
      */
-    long previousNext();
+    long previousEndOffset();
 
     int count();
 
-    /** Position of a message's entry in the log; grows with the ordinal. */
+    /** Returns the log position of a message's entry. Positions increase with the ordinal. */
     long position(int ordinal);
 
     int tagsHash(int ordinal);
@@ -22,7 +25,10 @@ public interface Run {
         return firstOffset() + count();
     }
 
-    /** The first ordinal whose message stands at or behind a position; {@link #count} if none. */
+    /**
+     * Returns the ordinal of the first message at or after a position, or {@link #count} if there
+     * is none.
+     */
     default int ordinalFrom(long position) {
         int low = 0;
         int high = count();

@@ -1,4 +1,7 @@
-/** Where the messages of queues and keys stand in the log, while that is in memory. */
+/**
+ * The in-memory indexes that map queue offsets and keys to log positions until they are flushed to
+ * LMDB.
+ */
 @NullMarked
 package io.waystation.store.lmdb.index;
 

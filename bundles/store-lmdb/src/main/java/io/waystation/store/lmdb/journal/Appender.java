@@ -13,33 +13,36 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** Puts frames behind the tail of the log, in new files when the last one is full. Not locked. */
+/**
+ * Appends frames to the journal, and rolls to a new file when the last one is full. Not
+ * thread-safe: the journal's write lock guards it.
+ */
 final class Appender {
-    private final Path folder;
+    private final Path directory;
     private final JournalFiles files;
     private final JournalSettings settings;
     private final FilePool pool;
     private final LiveFiles live;
     private final FrameWriter writer = new FrameWriter();
-    private final Tail tail;
+    private final LogEnd tail;
 
-    /** The tail while frames are being written. */
-    private final Tail next = new Tail();
+    /** A working copy of the log's end, which advances while frames are being written. */
+    private final LogEnd next = new LogEnd();
 
-    /** Files that the frames being appended will need; empty between two appends. */
+    /** The files reserved for the append in progress. It is empty between appends. */
     private final ArrayDeque<JournalFile> reserved = new ArrayDeque<>();
 
-    private boolean isBlockWanted = true;
-    private boolean isRolled;
+    private boolean needsBlockAlignment = true;
+    private boolean hasRolled;
 
     Appender(
-            Path folder,
+            Path directory,
             JournalFiles files,
             JournalSettings settings,
             FilePool pool,
             LiveFiles live,
-            Tail tail) {
-        this.folder = folder;
+            LogEnd tail) {
+        this.directory = directory;
         this.files = files;
         this.settings = settings;
         this.pool = pool;
@@ -47,34 +50,38 @@ final class Appender {
         this.tail = tail;
     }
 
-    Tail tail() {
+    LogEnd tail() {
         return tail;
     }
 
-    /** The next frame starts at a block of its own: what is before is being, or was, forced. */
+    /**
+     * Makes the next frame start at a block boundary, because the preceding frames are or will be
+     * fsynced.
+     */
     void startAtBlock() {
-        isBlockWanted = true;
+        needsBlockAlignment = true;
     }
 
-    /** Whether the last call of {@link #append} has begun a new file. */
-    boolean isRolled() {
-        return isRolled;
+    /** Returns whether the last call of {@link #append} started a new file. */
+    boolean hasRolled() {
+        return hasRolled;
     }
 
     /**
-     * Writes frames; the tail is moved when this returns.
+     * Writes frames and advances the end of the log.
      *
-     * @throws WaystationException ({@code RETRY} or {@code ERROR}) when nothing was written
+     * @throws WaystationException ({@code RETRY} or {@code ERROR}) if the frames are rejected;
+     *     nothing has then been written
      */
     void append(List<LogFrame> frames) throws IOException {
-        isRolled = false;
+        hasRolled = false;
         checkContinues(frames);
         reserve(frames);
         next.set(tail);
         long forcedIndex = live.forcedIndex();
         int from = 0;
         while (from < frames.size()) {
-            int to = fitting(frames, from);
+            int to = endOfFittingFrames(frames, from);
             if (to == from) {
                 roll(reserved.remove(), forcedIndex);
             } else {
@@ -83,7 +90,7 @@ final class Appender {
                 boolean isAll = to - from == frames.size();
                 List<LogFrame> part = isAll ? frames : frames.subList(from, to);
                 writer.write(file, part, nextOffset(), forcedIndex, next);
-                isBlockWanted = false;
+                needsBlockAlignment = false;
                 from = to;
             }
         }
@@ -118,7 +125,7 @@ final class Appender {
         }
     }
 
-    /** Gets the files that the frames will need behind the last one, before anything is written. */
+    /** Reserves all additional files that the frames need, before anything is written. */
     private void reserve(List<LogFrame> frames) {
         next.set(tail);
         long at = nextOffset();
@@ -130,7 +137,7 @@ final class Appender {
                 if (at + length > end) {
                     long size = sizeFor(length);
                     bytes += size;
-                    checkRoom(size, bytes);
+                    checkCapacity(size, bytes);
                     reserved.add(pool.take(size));
                     at = FileHeader.LENGTH;
                     end = FileHeader.framesEnd(size);
@@ -138,18 +145,18 @@ final class Appender {
                 at += length;
             }
         } catch (RuntimeException e) {
-            reserved.forEach(pool::giveBack);
+            reserved.forEach(pool::release);
             reserved.clear();
             throw e;
         }
     }
 
     private long sizeFor(long frameLength) {
-        long least = FrameHeader.nextBlock(frameLength) + 2L * FileHeader.LENGTH;
-        return Math.max(settings.fileBytes(), least);
+        long sizeMin = FrameHeader.nextBlock(frameLength) + 2L * FileHeader.LENGTH;
+        return Math.max(settings.fileBytes(), sizeMin);
     }
 
-    private void checkRoom(long size, long bytes) {
+    private void checkCapacity(long size, long bytes) {
         if (size > settings.totalBytesMax()) {
             throw new WaystationException(
                     Category.ERROR,
@@ -160,17 +167,20 @@ final class Appender {
         }
         if (bytes > settings.totalBytesMax()) {
             throw new WaystationException(
-                    Category.RETRY, "Journal full: the flush to LMDB is behind in " + folder);
+                    Category.RETRY, "Journal full: the flush to LMDB is behind in " + directory);
         }
     }
 
-    /** Behind the last of the frames, from one on, that fit into the last file. */
-    private int fitting(List<LogFrame> frames, int from) {
+    /**
+     * Returns the exclusive end of the range of frames, starting at {@code from}, that fit into the
+     * last file in one write.
+     */
+    private int endOfFittingFrames(List<LogFrame> frames, int from) {
         long at = nextOffset();
         long end = live.last().framesEnd();
-        int most = Math.min(frames.size(), from + FrameWriter.FRAMES_MAX);
+        int toMax = Math.min(frames.size(), from + FrameWriter.FRAMES_MAX);
         int to = from;
-        while (to < most) {
+        while (to < toMax) {
             at += lengthOf(frames.get(to));
             if (at > end) {
                 break;
@@ -181,7 +191,7 @@ final class Appender {
     }
 
     private long nextOffset() {
-        return isBlockWanted ? FrameHeader.nextBlock(next.offset) : next.offset;
+        return needsBlockAlignment ? FrameHeader.nextBlock(next.offset) : next.offset;
     }
 
     private static long lengthOf(LogFrame frame) {
@@ -189,21 +199,21 @@ final class Appender {
     }
 
     private void roll(JournalFile spare, long forcedIndex) throws IOException {
-        isRolled = true;
+        hasRolled = true;
         LiveFile full = live.last();
         FileHeader header = headerFor(next, full.header.sequence() + 1, forcedIndex, spare.size());
-        LiveFile begun = LiveFile.begin(folder, files, spare, header);
+        LiveFile started = LiveFile.begin(directory, files, spare, header);
         full.isDirty = true;
         full.file.write(
                 new ByteBuffer[] {header.asTrailer()}, 1, FileHeader.trailerAt(full.header.size()));
-        live.add(begun);
+        live.add(started);
         next.offset = FileHeader.LENGTH;
     }
 
-    static FileHeader headerFor(Tail tail, long sequence, long forcedIndex, long size) {
+    static FileHeader headerFor(LogEnd tail, long sequence, long forcedIndex, long size) {
         return new FileHeader(
                 sequence,
-                tail.life,
+                tail.incarnation,
                 tail.index + 1,
                 tail.position,
                 tail.chain,

@@ -3,26 +3,33 @@ package io.waystation.store.lmdb.journal;
 import java.security.SecureRandom;
 
 /**
- * What makes frames one log. Not final only so that a test can show what it is good for. Stateless.
+ * Decides whether a frame continues the log, from its incarnation and chain checksum. Stateless. It
+ * is not final only so that a test can disable the check and show that it is needed.
  */
 class ChainRule {
     private static final int COUNT_SHIFT = 32;
 
-    /** The life after this one. */
-    long nextLife(long life) {
-        long chance = new SecureRandom().nextInt() & 0xFFFF_FFFFL;
-        return ((life >>> COUNT_SHIFT) + 1) << COUNT_SHIFT | chance;
+    /**
+     * Returns the next incarnation: an incremented counter in the upper 32 bits and a random value
+     * in the lower 32.
+     */
+    long nextIncarnation(long incarnation) {
+        long random = new SecureRandom().nextInt() & 0xFFFF_FFFFL;
+        return ((incarnation >>> COUNT_SHIFT) + 1) << COUNT_SHIFT | random;
     }
 
     /**
-     * Whether an undamaged frame is the one written behind the tail: by the present life if behind
-     * what that kept, by an earlier one if not.
+     * Returns whether an intact frame is the successor of the log's end. A frame after the start
+     * record's kept index must belong to the current incarnation; an earlier frame may belong to an
+     * earlier one.
      */
-    boolean continues(FrameHeader frame, Tail tail, Start start) {
-        boolean alive =
+    boolean continues(FrameHeader frame, LogEnd tail, StartRecord start) {
+        boolean isValidIncarnation =
                 frame.index() > start.keptIndex()
-                        ? frame.life() == start.life()
-                        : frame.life() >= tail.life && frame.life() <= start.life();
-        return alive && frame.chain() == FrameHeader.chain(tail.chain, frame.crc(), frame.life());
+                        ? frame.incarnation() == start.incarnation()
+                        : frame.incarnation() >= tail.incarnation
+                                && frame.incarnation() <= start.incarnation();
+        return isValidIncarnation
+                && frame.chain() == FrameHeader.chain(tail.chain, frame.crc(), frame.incarnation());
     }
 }

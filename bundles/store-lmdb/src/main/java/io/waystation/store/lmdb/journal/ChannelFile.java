@@ -12,22 +12,28 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file of the operating system. An interrupt closes a {@link FileChannel} for every thread: then
- * the file is opened again and the call, which names its place in the file, is made again. Writing
- * is for one thread at a time.
+ * A journal file backed by a {@link FileChannel}. An interrupt closes a channel for all threads, so
+ * this class then reopens the file and repeats the operation at the same file offset. Only one
+ * thread at a time may write.
  */
 final class ChannelFile implements JournalFile {
     private static final int ZEROS_LENGTH = 1 << 20;
 
-    /** Preallocating forces this often, so that it never fills the device's queue. */
+    /**
+     * The number of bytes after which preallocation fsyncs, so that it never fills the device's
+     * queue.
+     */
     private static final int ZEROS_UNFORCED_MAX = 8 << 20;
 
-    private final Object opening = new Object();
+    private final Object reopenLock = new Object();
     private volatile Path path;
     private volatile FileChannel channel;
     private volatile boolean closed;
 
-    /** The channel whose position is known, and that position: asking it costs a system call. */
+    /**
+     * The channel whose position is cached in {@code position}, which saves a system call per
+     * write.
+     */
     private @Nullable FileChannel positioned;
 
     private long position;
@@ -53,7 +59,8 @@ final class ChannelFile implements JournalFile {
         while (remaining(sources, count) > 0) {
             uninterrupted(
                     open -> {
-                        // The buffers know how much an interrupted call has written.
+                        // Derive the offset from the buffers, which reflect what an interrupted
+                        // call has written.
                         long from = end - remaining(sources, count);
                         if (open != positioned || from != position) {
                             open.position(from);
@@ -119,7 +126,7 @@ final class ChannelFile implements JournalFile {
 
     @Override
     public void rename(String name) throws IOException {
-        synchronized (opening) {
+        synchronized (reopenLock) {
             Path target = path.resolveSibling(name);
             Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
             path = target;
@@ -128,7 +135,7 @@ final class ChannelFile implements JournalFile {
 
     @Override
     public void close() throws IOException {
-        synchronized (opening) {
+        synchronized (reopenLock) {
             closed = true;
             channel.close();
         }
@@ -142,7 +149,8 @@ final class ChannelFile implements JournalFile {
                 try {
                     return call.on(open);
                 } catch (ClosedChannelException e) {
-                    // Clears the interrupt that closed it, if it was ours, until the call is done.
+                    // If this thread's interrupt closed the channel, clear the flag until the call
+                    // is done.
                     interrupted |= Thread.interrupted();
                     reopen(open, e);
                 }
@@ -155,7 +163,7 @@ final class ChannelFile implements JournalFile {
     }
 
     private void reopen(FileChannel lost, ClosedChannelException cause) throws IOException {
-        synchronized (opening) {
+        synchronized (reopenLock) {
             if (closed) {
                 throw cause;
             }
@@ -165,7 +173,7 @@ final class ChannelFile implements JournalFile {
         }
     }
 
-    /** One call on the channel; may be made again on another one. */
+    /** An operation on the channel, which may be repeated on a reopened channel. */
     private interface Call {
         long on(FileChannel open) throws IOException;
     }

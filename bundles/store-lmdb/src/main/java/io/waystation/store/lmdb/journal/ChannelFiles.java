@@ -11,17 +11,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The operating system's files. Thread-safe. */
+/** The real file system, accessed through {@link FileChannel}. Thread-safe. */
 public final class ChannelFiles implements JournalFiles {
 
     @Override
-    public void createFolder(Path folder) {
-        Folders.make(folder);
+    public void createDirectory(Path directory) {
+        Folders.make(directory);
     }
 
     @Override
-    public List<String> list(Path folder) throws IOException {
-        try (Stream<Path> entries = Files.list(folder)) {
+    public List<String> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(Files::isRegularFile)
                     .map(path -> path.getFileName().toString())
                     .toList();
@@ -52,11 +52,11 @@ public final class ChannelFiles implements JournalFiles {
     }
 
     @Override
-    public void force(Path folder) throws IOException {
+    public void force(Path directory) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             while (true) {
-                try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+                try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                     channel.force(true);
                     return;
                 } catch (ClosedByInterruptException e) {
@@ -71,7 +71,7 @@ public final class ChannelFiles implements JournalFiles {
     }
 
     @Override
-    public long usableBytes(Path folder) {
-        return folder.toFile().getUsableSpace();
+    public long usableBytes(Path directory) {
+        return directory.toFile().getUsableSpace();
     }
 }

@@ -7,18 +7,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** The errors of a disk without room: nothing was changed, and it goes on when there is room. */
+/**
+ * Detects and reports a full disk. The error is retriable: nothing was changed, and the operation
+ * succeeds once there is space.
+ */
 final class DiskFull {
     private DiskFull() {}
 
-    /** Java tells it in the operating system's words only. */
+    /**
+     * Returns whether an exception means that the disk is full. Java exposes this only through the
+     * operating system's message.
+     */
     static boolean isCauseOf(IOException error) {
         String message = String.valueOf(error.getMessage()).toLowerCase(Locale.ROOT);
         return message.contains("no space left") || message.contains("quota exceeded");
     }
 
-    static WaystationException error(Path folder, IOException cause) {
+    static WaystationException error(Path directory, IOException cause) {
         return new WaystationException(
-                Category.RETRY, "Disk full: " + folder + ": " + cause.getMessage(), cause);
+                Category.RETRY, "Disk full: " + directory + ": " + cause.getMessage(), cause);
     }
 }

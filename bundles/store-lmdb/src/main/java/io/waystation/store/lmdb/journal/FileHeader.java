@@ -10,30 +10,31 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The first block of a file: how its first frame continues the log. Durable, under the file's final
- * name, before a frame is written. Big-endian.
+ * The first block of a journal file, which links the file's first frame to the preceding log. The
+ * header and the file's final name are durable before any frame is written. The layout is
+ * big-endian:
  *
  * <pre>
  *  0 int64  magic
  *  8 int32  format version (1)
  * 12 int32  0
- * 16 int64  sequence of the file, as in its name
- * 24 int64  life in which the file was begun
- * 32 int64  index of its first frame
- * 40 int64  position of its first record
- * 48 int64  chain of the frame before
- * 56 int64  term of the frame before
- * 64 int64  index up to which the log was known to be forced
+ * 16 int64  sequence number of the file, as in its name
+ * 24 int64  incarnation that started the file
+ * 32 int64  index of the first frame
+ * 40 int64  position of the first record
+ * 48 int64  chain checksum of the preceding frame
+ * 56 int64  term of the preceding frame
+ * 64 int64  last index known to be fsynced
  * 72 int64  size of the file
  * 80 int32  CRC-32C of bytes 0 to 79
  * </pre>
  *
- * The last block of a file is its trailer: the header of the file that follows, under another
- * magic. It tells a log that ends with this file from one whose next file was lost.
+ * <p>The last block of a file is its trailer: a copy of the next file's header with a different
+ * magic number. It distinguishes a log that ends in this file from a log whose next file was lost.
  */
 record FileHeader(
         long sequence,
-        long life,
+        long incarnation,
         long firstIndex,
         long firstPosition,
         long chainBefore,
@@ -41,7 +42,7 @@ record FileHeader(
         long forcedIndex,
         long size) {
 
-    /** Of header and trailer: one block of the device. */
+    /** The length of the header and of the trailer, which is one device block. */
     static final int LENGTH = 4096;
 
     private static final long HEADER_MAGIC = 0x57_53_4A_4F_55_52_4E_31L; // WSJOURN1
@@ -49,12 +50,12 @@ record FileHeader(
     private static final int VERSION = 1;
     private static final int CRC_AT = 80;
 
-    /** Where frames end in a file of this size. */
+    /** Returns the offset at which the space for frames ends in a file of the given size. */
     static long framesEnd(long size) {
         return size - LENGTH;
     }
 
-    /** Where the trailer of a file of this size starts. */
+    /** Returns the offset of the trailer in a file of the given size. */
     static long trailerAt(long size) {
         return size - LENGTH;
     }
@@ -70,7 +71,7 @@ record FileHeader(
     private ByteBuffer encode(long magic) {
         ByteBuffer block = ByteBuffer.allocateDirect(LENGTH);
         block.putLong(magic).putInt(VERSION).putInt(0);
-        block.putLong(sequence).putLong(life).putLong(firstIndex).putLong(firstPosition);
+        block.putLong(sequence).putLong(incarnation).putLong(firstIndex).putLong(firstPosition);
         block.putLong(chainBefore).putLong(termBefore).putLong(forcedIndex).putLong(size);
         block.putInt(crc(block, CRC_AT));
         return block.clear();
@@ -93,12 +94,12 @@ record FileHeader(
                 && block.getInt(CRC_AT) == crc(block, CRC_AT);
     }
 
-    /** The header in a block, or null when it holds none that is undamaged. */
+    /** Decodes a header, or returns null if the block contains no intact header. */
     static @Nullable FileHeader header(ByteBuffer block) {
         return decode(block, HEADER_MAGIC);
     }
 
-    /** The trailer in a block, or null when it holds none that is undamaged. */
+    /** Decodes a trailer, or returns null if the block contains no intact trailer. */
     static @Nullable FileHeader trailer(ByteBuffer block) {
         return decode(block, TRAILER_MAGIC);
     }
@@ -118,7 +119,7 @@ record FileHeader(
                 block.getLong(72));
     }
 
-    /** CRC-32C of the first bytes of a buffer. */
+    /** Returns the CRC-32C of the first {@code length} bytes of a buffer. */
     static int crc(ByteBuffer block, int length) {
         CRC32C crc = new CRC32C();
         crc.update(block.slice(0, length));

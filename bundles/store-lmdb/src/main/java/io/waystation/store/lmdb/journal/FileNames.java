@@ -4,8 +4,8 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * Names in a journal's folder: {@code journal-<sequence>.log} holds frames, {@code
- * spare-<number>.log} waits to be written, {@code *.tmp} was not finished.
+ * The file names in a journal's directory: {@code journal-<sequence>.log} contains frames, {@code
+ * spare-<number>.log} is preallocated for later use, and {@code *.tmp} is an incomplete file.
  */
 final class FileNames {
     static final String START = "journal.start";
@@ -27,12 +27,12 @@ final class FileNames {
         return SPARE_PREFIX + HexFormat.of().toHexDigits(number) + SUFFIX;
     }
 
-    /** The sequence in a file's name, or -1. */
+    /** Returns the sequence number in the name of a live file, or -1 for any other name. */
     static long liveSequence(String name) {
         return number(name, LIVE_PREFIX);
     }
 
-    /** The number in a spare file's name, or -1. */
+    /** Returns the number in the name of a spare file, or -1 for any other name. */
     static long spareNumber(String name) {
         return number(name, SPARE_PREFIX);
     }

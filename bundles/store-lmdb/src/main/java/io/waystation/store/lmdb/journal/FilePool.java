@@ -13,37 +13,43 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Files that are ready to hold frames: written once over their whole length, so that forcing a
- * frame never waits for the file system to find room. One is kept ahead, made in the background.
- * Thread-safe.
+ * A pool of preallocated journal files. Each has been written over its full length, so that an
+ * fsync never waits for the file system to allocate blocks. A background task keeps one spare file
+ * ready. Thread-safe.
  */
 final class FilePool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FilePool.class);
 
-    private final Path folder;
+    private final Path directory;
     private final JournalFiles files;
     private final JournalSettings settings;
     private final Executor background;
 
-    /** Held while a file is made: who needs it at once waits instead of making another. */
-    private final Object making = new Object();
+    /**
+     * Held while a file is created, so that a thread that needs a file waits for it instead of
+     * creating another.
+     */
+    private final Object creationLock = new Object();
 
     private final ArrayDeque<JournalFile> ready = new ArrayDeque<>();
     private long nextNumber = 1;
     private boolean isPreparing;
-    private boolean isFullTold;
+    private boolean isFailureLogged;
     private boolean closed;
 
-    FilePool(Path folder, JournalFiles files, JournalSettings settings, Executor background) {
-        this.folder = folder;
+    FilePool(Path directory, JournalFiles files, JournalSettings settings, Executor background) {
+        this.directory = directory;
         this.files = files;
         this.settings = settings;
         this.background = background;
     }
 
-    /** Takes over a spare file that an earlier opening left, or removes it when it is no use. */
+    /**
+     * Adds a spare file from an earlier run to the pool, or deletes it if it has the wrong size or
+     * the pool is full.
+     */
     void adopt(String name) throws IOException {
-        Path path = folder.resolve(name);
+        Path path = directory.resolve(name);
         JournalFile file = files.open(path);
         synchronized (ready) {
             nextNumber = Math.max(nextNumber, FileNames.spareNumber(name) + 1);
@@ -57,35 +63,39 @@ final class FilePool implements AutoCloseable {
     }
 
     /**
-     * A file that is ready to hold frames.
+     * Returns a preallocated file.
      *
-     * @param size how large it must be: {@code fileBytes} is at hand, other sizes are made
-     * @throws WaystationException ({@code RETRY}) when there is none and none can be made
+     * @param size the required size; files of {@code fileBytes} come from the pool, and other sizes
+     *     are created on demand
+     * @throws WaystationException ({@code RETRY}) if no file is available and none can be created
      */
     JournalFile take(long size) {
         JournalFile file = size == settings.fileBytes() ? poll() : null;
         if (file != null) {
             return file;
         }
-        synchronized (making) {
+        synchronized (creationLock) {
             file = size == settings.fileBytes() ? poll() : null;
             try {
-                return file != null ? file : make(size);
+                return file != null ? file : create(size);
             } catch (IOException e) {
-                // Whatever the reason, nothing of the log was touched.
-                throw DiskFull.error(folder, e);
+                // The log is unchanged, so the failure is retriable whatever its cause.
+                throw DiskFull.error(directory, e);
             }
         }
     }
 
-    /** Takes a file back that was not used after all. */
-    void giveBack(JournalFile file) {
+    /** Returns an unused file to the pool. */
+    void release(JournalFile file) {
         synchronized (ready) {
             ready.addFirst(file);
         }
     }
 
-    /** Durably takes a file out of the log, and keeps it to be written again if it is of use. */
+    /**
+     * Durably removes a file from the log. The file is kept for reuse if it has the standard size
+     * and the pool is not full.
+     */
     void recycle(JournalFile file) throws IOException {
         String name = null;
         synchronized (ready) {
@@ -95,16 +105,16 @@ final class FilePool implements AutoCloseable {
         }
         if (name == null) {
             files.delete(file.path());
-            files.force(folder);
+            files.force(directory);
             file.close();
             return;
         }
         file.rename(name);
-        files.force(folder);
-        giveBack(file);
+        files.force(directory);
+        release(file);
     }
 
-    /** Makes a file in the background if none is ready. */
+    /** Creates a spare file in the background if none is ready. */
     void prepareAhead() {
         synchronized (ready) {
             if (isPreparing || closed || !ready.isEmpty()) {
@@ -121,40 +131,45 @@ final class FilePool implements AutoCloseable {
     }
 
     private void prepare() {
-        JournalFile made = null;
-        synchronized (making) {
+        JournalFile created = null;
+        synchronized (creationLock) {
             try {
-                if (isWanted()) {
-                    made = make(settings.fileBytes());
-                    isFullTold = false;
+                if (needsSpare()) {
+                    created = create(settings.fileBytes());
+                    isFailureLogged = false;
                 }
             } catch (IOException e) {
-                tellOnce(e);
+                warnOnce(e);
             } finally {
-                prepared(made);
+                prepared(created);
             }
         }
     }
 
-    /** Once for each time that the disk gets full: every append tries again. */
-    private void tellOnce(IOException cause) {
-        if (!isFullTold) {
-            isFullTold = true;
-            LOG.warn("Failed to preallocate a journal file in {}: {}", folder, cause.getMessage());
+    /**
+     * Logs only the first of consecutive failures, because every append retries the preallocation.
+     */
+    private void warnOnce(IOException cause) {
+        if (!isFailureLogged) {
+            isFailureLogged = true;
+            LOG.warn(
+                    "Failed to preallocate a journal file in {}: {}",
+                    directory,
+                    cause.getMessage());
         }
     }
 
-    private boolean isWanted() {
+    private boolean needsSpare() {
         synchronized (ready) {
             return ready.isEmpty() && !closed;
         }
     }
 
-    private void prepared(@Nullable JournalFile made) {
+    private void prepared(@Nullable JournalFile created) {
         synchronized (ready) {
             isPreparing = false;
-            if (made != null) {
-                ready.add(made);
+            if (created != null) {
+                ready.add(created);
             }
         }
     }
@@ -165,8 +180,8 @@ final class FilePool implements AutoCloseable {
         }
     }
 
-    private JournalFile make(long size) throws IOException {
-        long usable = files.usableBytes(folder);
+    private JournalFile create(long size) throws IOException {
+        long usable = files.usableBytes(directory);
         if (usable < size + settings.diskReserveBytes()) {
             throw new IOException(
                     "a journal file needs "
@@ -181,7 +196,7 @@ final class FilePool implements AutoCloseable {
         synchronized (ready) {
             name = FileNames.spare(nextNumber++);
         }
-        Path temporary = folder.resolve(name + FileNames.TEMPORARY);
+        Path temporary = directory.resolve(name + FileNames.TEMPORARY);
         JournalFile file = files.create(temporary);
         try {
             file.preallocate(size);
@@ -196,7 +211,7 @@ final class FilePool implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        synchronized (making) {
+        synchronized (creationLock) {
             synchronized (ready) {
                 closed = true;
                 for (JournalFile file : ready) {

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * What stands before each payload. Frames start at multiples of 8; the first one after a force, and
- * the first of a life, at a multiple of {@link #BLOCK}, so that a block of the device never holds
- * frames that are forced beside frames that are not. Big-endian.
+ * The header that precedes each payload. Frames are aligned to 8 bytes. The first frame after an
+ * fsync and the first of an incarnation are aligned to {@link #BLOCK}, so that synced and unsynced
+ * frames never share a device block. The layout is big-endian:
  *
  * <pre>
  *  0 int32  length of the payload
@@ -19,21 +19,21 @@ import java.util.zip.CRC32C;
  *  6 int16  magic
  *  8 int64  index
  * 16 int64  term
- * 24 int64  life: the start count in the upper half, chance in the lower
- * 32 int64  index up to which the log was known to be forced
- * 40 int32  CRC of the payload; of a record its own CRC-32C, which leaves out its bytes 44 to 47
+ * 24 int64  incarnation: a counter in the upper half, random bits in the lower
+ * 32 int64  last index known to be fsynced
+ * 40 int32  CRC-32C of the payload; for a record, its own CRC, which omits bytes 44 to 47
  * 44 int32  CRC-32C of bytes 0 to 43
- * 48 int64  chain: of the frame before, the CRC at 44 and the life
+ * 48 int64  chain checksum: a hash of the previous chain, the CRC at 44 and the incarnation
  * </pre>
  *
- * @param crc of the header
+ * @param crc the CRC-32C of the header
  */
 record FrameHeader(
         int length,
         byte kind,
         long index,
         long term,
-        long life,
+        long incarnation,
         long forcedIndex,
         int payloadCrc,
         int crc,
@@ -41,16 +41,16 @@ record FrameHeader(
 
     static final int LENGTH = 56;
 
-    /** Of the device and of the page cache. */
+    /** The block size of the device and of the page cache. */
     static final int BLOCK = 4096;
 
     static final byte VERSION = 1;
     static final short MAGIC = 0x57_46;
     static final int CRC_AT = 44;
     private static final int CHAIN_AT = 48;
-    private static final int LIFE_AT = 24;
+    private static final int INCARNATION_AT = 24;
 
-    /** The next multiple of 8. */
+    /** Rounds an offset up to a multiple of 8. */
     static long padded(long offset) {
         return (offset + 7) & -8L;
     }
@@ -59,28 +59,35 @@ record FrameHeader(
         return (offset + BLOCK - 1) & -(long) BLOCK;
     }
 
-    /** The chain behind a frame; any change of any argument changes it beyond recognition. */
-    static long chain(long before, int crc, long life) {
-        return mix(mix(before ^ 0x9E37_79B9_7F4A_7C15L) + mix(life) * 31 + crc);
+    /**
+     * Computes a frame's chain checksum. A change in any argument changes the result unpredictably.
+     */
+    static long chain(long before, int crc, long incarnation) {
+        return mix(mix(before ^ 0x9E37_79B9_7F4A_7C15L) + mix(incarnation) * 31 + crc);
     }
 
-    /** David Stafford's variant 13 of the finalizer of MurmurHash3. */
+    /** Mixes bits with David Stafford's variant 13 of the MurmurHash3 finalizer. */
     private static long mix(long value) {
         long mixed = (value ^ (value >>> 30)) * 0xBF58_476D_1CE4_E5B9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94D0_49BB_1331_11EBL;
         return mixed ^ (mixed >>> 31);
     }
 
-    /** Writes the header's CRC and chain into a header whose bytes 0 to 43, from at, are there. */
+    /**
+     * Completes a header that starts at {@code at} and whose bytes 0 to 43 are filled in: writes
+     * its CRC and chain checksum, and returns the chain checksum.
+     */
     static long seal(ByteBuffer header, int at, CRC32C scratch, long chainBefore) {
         int crc = crc(header, at, CRC_AT, scratch);
         header.putInt(at + CRC_AT, crc);
-        long chain = chain(chainBefore, crc, header.getLong(at + LIFE_AT));
+        long chain = chain(chainBefore, crc, header.getLong(at + INCARNATION_AT));
         header.putLong(at + CHAIN_AT, chain);
         return chain;
     }
 
-    /** The header at a place of a buffer, or null when there is none that is undamaged. */
+    /**
+     * Decodes the header at an offset in a buffer, or returns null if there is no intact header.
+     */
     static @Nullable FrameHeader decode(ByteBuffer buffer, int at, CRC32C scratch) {
         if (buffer.getShort(at + 6) != MAGIC
                 || buffer.get(at + 4) != VERSION
@@ -94,14 +101,16 @@ record FrameHeader(
                 buffer.get(at + 5),
                 buffer.getLong(at + 8),
                 buffer.getLong(at + 16),
-                buffer.getLong(at + LIFE_AT),
+                buffer.getLong(at + INCARNATION_AT),
                 buffer.getLong(at + 32),
                 buffer.getInt(at + 40),
                 buffer.getInt(at + CRC_AT),
                 buffer.getLong(at + CHAIN_AT));
     }
 
-    /** CRC-32C of a part of a buffer; leaves its position and limit as they are. */
+    /**
+     * Returns the CRC-32C of a range of a buffer, without changing the buffer's position or limit.
+     */
     static int crc(ByteBuffer buffer, int at, int length, CRC32C scratch) {
         scratch.reset();
         update(buffer, at, length, scratch);

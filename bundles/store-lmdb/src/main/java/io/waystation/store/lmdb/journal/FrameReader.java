@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
-/** Reads a file from front to back through a window that is used again. For one thread. */
+/** Reads a journal file sequentially through a reusable buffer. Not thread-safe. */
 final class FrameReader {
     private static final int WINDOW_LENGTH = 1 << 20;
     private static final int RECORD_POSITION_AT = 8;
@@ -27,7 +27,10 @@ final class FrameReader {
         window.limit(0);
     }
 
-    /** The undamaged frame header at an offset, or null. */
+    /**
+     * Returns the frame header at an offset, or null if it is not intact or the frame extends
+     * beyond {@code end}.
+     */
     @Nullable FrameHeader header(long offset, long end) throws IOException {
         if (offset + FrameHeader.LENGTH > end || !load(offset, FrameHeader.LENGTH)) {
             return null;
@@ -38,9 +41,9 @@ final class FrameReader {
     }
 
     /**
-     * Whether the payload is what was written.
+     * Returns whether a frame's payload matches its checksum.
      *
-     * @param position of the record, if it is one
+     * @param position the expected log position, if the payload is a record
      */
     boolean isIntact(FrameHeader frame, long offset, long position) throws IOException {
         if (!load(offset, FrameHeader.LENGTH + frame.length())) {
@@ -50,9 +53,9 @@ final class FrameReader {
     }
 
     /**
-     * Where the log stands at a frame, which may be damaged.
+     * Returns the log position at which a frame starts. The frame may be damaged.
      *
-     * @param end of the log before it
+     * @param end the end position of the log before the frame
      */
     long positionOf(FrameHeader frame, long offset, long end) throws IOException {
         boolean isRecord =
@@ -81,20 +84,26 @@ final class FrameReader {
         return (int) crc.getValue() == frame.payloadCrc();
     }
 
-    /** The payload of a frame that is there; valid until the next call. */
+    /** Returns the payload of an existing frame. The buffer is valid until the next call. */
     ByteBuffer payload(FrameHeader frame, long offset) throws IOException {
         load(offset, FrameHeader.LENGTH + frame.length());
         return window.slice((int) (offset - base) + FrameHeader.LENGTH, frame.length());
     }
 
-    /** The block at an offset; shorter at the end of the file. Valid until the next call. */
+    /**
+     * Returns the block at an offset, which is shorter at the end of the file. The buffer is valid
+     * until the next call.
+     */
     ByteBuffer block(long offset) throws IOException {
         load(offset, FileHeader.LENGTH);
         int at = (int) (offset - base);
         return window.slice(at, Math.clamp(window.limit() - at, 0, FileHeader.LENGTH));
     }
 
-    /** Whether the window now holds these bytes of the file. */
+    /**
+     * Loads a range of the file into the window, and returns false if the file ends before the
+     * range does.
+     */
     private boolean load(long offset, int length) throws IOException {
         if (offset >= base && offset + length <= base + window.limit()) {
             return true;

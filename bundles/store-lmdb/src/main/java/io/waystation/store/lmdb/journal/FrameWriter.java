@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Writes frames as one gathering write, up to the end of a block: a write of whole blocks never
- * makes the operating system read first. For one thread; its buffers are used again.
+ * Writes frames with one gathering write, padded to a block boundary so that the operating system
+ * never has to read a block first. Buffers are reused. Not thread-safe.
  */
 final class FrameWriter {
-    /** Keeps a write within the 1,024 buffers that an operating system takes. */
+    /**
+     * The maximum number of frames per write, which keeps it within the operating system's limit of
+     * 1,024 buffers.
+     */
     static final int FRAMES_MAX = 256;
 
-    /** Before each header there is room for the padding of the frame before. */
+    /** The space before each header buffer for the padding of the previous frame. */
     private static final int PADDING = 8;
 
     private final CRC32C crc = new CRC32C();
@@ -35,14 +38,14 @@ final class FrameWriter {
     }
 
     /**
-     * Writes frames that fit, and registers their places in the file.
+     * Writes frames that fit into the file, and records their offsets and positions.
      *
-     * @param frames at most {@link #FRAMES_MAX}
-     * @param at offset of the first one
-     * @param forcedIndex what is known to be forced
-     * @param tail moved behind the last one, if this returns
+     * @param frames at most {@link #FRAMES_MAX} frames
+     * @param at the file offset of the first frame
+     * @param forcedIndex the last index known to be fsynced
+     * @param tail the end of the log, which is advanced past the last frame on success
      */
-    void write(LiveFile file, List<LogFrame> frames, long at, long forcedIndex, Tail tail)
+    void write(LiveFile file, List<LogFrame> frames, long at, long forcedIndex, LogEnd tail)
             throws IOException {
         int count = frames.size();
         int ordinal = file.count();
@@ -56,9 +59,9 @@ final class FrameWriter {
             int padding = (int) (start - end);
             boolean isRecord = frame.kind() == FrameKind.RECORD;
             position = isRecord ? BatchRecord.startBehind(position, payload) : position;
-            file.place(ordinal + i, start, position);
+            file.recordFrame(ordinal + i, start, position);
             ByteBuffer header = headerOf[i];
-            fill(header, frame, tail.life, forcedIndex);
+            fill(header, frame, tail.incarnation, forcedIndex);
             chain = FrameHeader.seal(header, PADDING, crc, chain);
             sources[2 * i] = header.limit(header.capacity()).position(PADDING - padding);
             sources[2 * i + 1] = payload.duplicate();
@@ -68,7 +71,7 @@ final class FrameWriter {
         sources[2 * count] = zeros.position(0).limit((int) (FrameHeader.nextBlock(end) - end));
         file.file.write(sources, 2 * count + 1, at);
         for (int i = 0; i < count; i++) {
-            // Keeps no payload in memory until the next append of as many frames.
+            // Drop the reference, so that the payload is not retained until this slot is reused.
             sources[2 * i + 1] = zeros;
         }
         tail.index += count;
@@ -79,7 +82,7 @@ final class FrameWriter {
         file.setCount(ordinal + count);
     }
 
-    private void fill(ByteBuffer header, LogFrame frame, long life, long forcedIndex) {
+    private void fill(ByteBuffer header, LogFrame frame, long incarnation, long forcedIndex) {
         header.clear();
         header.putLong(0)
                 .putInt(frame.payload().remaining())
@@ -88,7 +91,7 @@ final class FrameWriter {
                 .putShort(FrameHeader.MAGIC)
                 .putLong(frame.index())
                 .putLong(frame.term().value())
-                .putLong(life)
+                .putLong(incarnation)
                 .putLong(forcedIndex)
                 .putInt(payloadCrc(frame));
     }

@@ -21,133 +21,145 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * The tail of a group's log: chained frames in files that are written over and over. What {@link
- * #force} has returned for survives a power cut; what {@link #append} has returned for survives the
- * process.
+ * The write-ahead journal, which holds the newest part of a group's log as chained frames in
+ * recycled files. A frame survives a process crash once {@link #append} has returned, and a power
+ * failure once {@link #force} has returned.
  *
- * <p>Appending, truncating, resetting and closing are for one thread at a time; {@link #force} and
- * {@link #recycle} may be called by other threads meanwhile; reading is for any thread and takes no
- * lock. The owner sees to it that the folder is opened once only.
+ * <p>Only one thread at a time may append, truncate, reset or close. Other threads may call {@link
+ * #force} and {@link #recycle} concurrently. Any thread may read, without locking. The owner must
+ * ensure that the directory is opened only once.
  *
- * <p>A {@code FATAL} error means that it is no longer known what is on the device: everything that
- * writes then fails; opening the journal again finds out.
+ * <p>A {@code FATAL} error means that the content of the device is unknown. All further writes fail
+ * until the journal is reopened and recovered.
  */
 public final class Journal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
-    private final Path folder;
+    private final Path directory;
     private final JournalSettings settings;
     private final FilePool pool;
     private final StartFile startFile;
     private final MetaFiles meta;
     private final LiveFiles live;
-    private final LogReader reader;
+    private final JournalReader reader;
 
-    /** Taken in this order: what takes files away, what forces, what writes. */
+    /**
+     * Guards the removal of files. The lock order is {@code recycleLock}, {@code forceLock}, {@code
+     * writeLock}.
+     */
     private final ReentrantLock recycleLock = new ReentrantLock();
 
     private final ReentrantLock forceLock = new ReentrantLock();
 
-    /** Guards the appender; a force holds it only to see what it has to force. */
+    /** Guards the appender. An fsync holds it only briefly, before and after its I/O. */
     private final ReentrantLock writeLock = new ReentrantLock();
 
     private final Appender appender;
     private final Truncation truncation;
-    private final List<LiveFile> forcing = new ArrayList<>();
-    private volatile @Nullable WaystationException broken;
+    private final List<LiveFile> filesToSync = new ArrayList<>();
+    private volatile @Nullable WaystationException fatalError;
     private volatile boolean hasFsyncFailed;
     private boolean closed;
 
-    private Journal(Opening opening) {
-        this.folder = opening.folder;
-        this.settings = opening.settings;
-        this.pool = opening.pool;
-        this.startFile = opening.startFile();
-        this.meta = opening.meta;
-        this.live = new LiveFiles(opening.live, opening.tail);
-        this.reader = new LogReader(live);
-        this.appender = new Appender(folder, opening.files, settings, pool, live, opening.tail);
-        this.truncation = new Truncation(opening, live, appender);
+    private Journal(JournalLoader loader) {
+        this.directory = loader.directory;
+        this.settings = loader.settings;
+        this.pool = loader.pool;
+        this.startFile = loader.startFile();
+        this.meta = loader.meta;
+        this.live = new LiveFiles(loader.live, loader.tail);
+        this.reader = new JournalReader(live);
+        this.appender = new Appender(directory, loader.files, settings, pool, live, loader.tail);
+        this.truncation = new Truncation(loader, live, appender);
     }
 
     /**
-     * Opens the journal in a folder, making it when there is none, and recovers what a crash left.
-     * Blocks: reads the files that are in use.
+     * Opens the journal in a directory, creating it if necessary, and recovers from any crash.
+     * Blocks while it reads the live files.
      *
-     * @param background makes files ahead of need; blocks for the device
-     * @throws WaystationException {@code FATAL} when forced frames are damaged or missing: the
-     *     message names file, offset and index, and nothing was changed; {@code RETRY} when there
-     *     is no room for the first file
+     * @param background the executor that preallocates files; its tasks block on I/O
+     * @throws WaystationException {@code FATAL} if fsynced frames are damaged or missing, in which
+     *     case nothing was changed and the message gives the file, offset and index; {@code RETRY}
+     *     if there is no space for the first file
      */
     public static Journal open(
-            Path folder, JournalFiles files, JournalSettings settings, Executor background) {
-        return open(folder, files, settings, background, new ChainRule());
+            Path directory, JournalFiles files, JournalSettings settings, Executor background) {
+        return open(directory, files, settings, background, new ChainRule());
     }
 
     static Journal open(
-            Path folder,
+            Path directory,
             JournalFiles files,
             JournalSettings settings,
             Executor background,
             ChainRule rule) {
-        Opening opening = new Opening(folder, files, settings, background, rule);
+        JournalLoader loader = new JournalLoader(directory, files, settings, background, rule);
         try {
-            opening.run();
+            loader.run();
         } catch (IOException e) {
-            opening.abandon();
+            loader.abandon();
             throw DiskFull.isCauseOf(e)
-                    ? DiskFull.error(folder, e)
-                    : Damage.failed("opening", folder, e);
+                    ? DiskFull.error(directory, e)
+                    : JournalErrors.failed("opening", directory, e);
         } catch (RuntimeException e) {
-            opening.abandon();
+            loader.abandon();
             throw e;
         }
-        Journal journal = new Journal(opening);
+        Journal journal = new Journal(loader);
         journal.pool.prepareAhead();
         return journal;
     }
 
-    /** What the journal holds now, appended and perhaps not forced. Does not block. */
+    /**
+     * Returns the range of appended frames, including any that are not fsynced yet. Does not block.
+     */
     public LogBounds bounds() {
         return live.bounds();
     }
 
-    /** The last index that survives a power cut. Does not block. */
+    /** Returns the last index that survives a power failure. Does not block. */
     public long forcedIndex() {
         return live.forcedIndex();
     }
 
-    /** Bytes of the files in use, of the last one only what is written. Does not block. */
+    /**
+     * Returns the total size of the live files, counting only the written part of the last one.
+     * Does not block.
+     */
     public long bytesInUse() {
         return live.bytesInUse();
     }
 
     /**
-     * What {@link #bytesInUse} cannot pass. Appends may be refused one file before it is reached.
+     * Returns the upper limit of {@link #bytesInUse}. Appends may be refused up to one file below
+     * it.
      */
     public long bytesMax() {
         return settings.totalBytesMax();
     }
 
-    /** What {@link #bytesInUse} passes only in the last file: before that, no append is refused. */
-    public long bytesSure() {
+    /**
+     * Returns the value of {@link #bytesInUse} up to which no append is refused for lack of
+     * capacity: the limit less one file.
+     */
+    public long bytesGuaranteed() {
         return settings.totalBytesMax() - settings.fileBytes();
     }
 
-    /** The small durable facts beside the log. */
+    /** Returns the durable metadata that is stored alongside the log. */
     public LogMeta meta() {
         return meta;
     }
 
     /**
-     * Writes frames as one group commit, and does not force them. Readers see them when this
-     * returns.
+     * Writes frames as one batch, without an fsync. They are visible to readers on return.
      *
-     * @param frames consecutive in index from {@code lastIndex + 1}, terms never lower than before;
-     *     a record starts at {@code endPosition} and is intact: it is not checked here
-     * @throws WaystationException {@code RETRY} when the disk or the journal is full, {@code ERROR}
-     *     when a frame does not continue the log: nothing was appended; {@code FATAL} when writing
-     *     failed
+     * @param frames frames with consecutive indexes from {@code lastIndex + 1} and non-decreasing
+     *     terms; each record must start at {@code endPosition} and be intact, as its checksum is
+     *     not verified here
+     * @throws WaystationException {@code RETRY} if the disk or the journal is full, or {@code
+     *     ERROR} if a frame does not continue the log, and nothing was appended in either case;
+     *     {@code FATAL} if the write failed
      */
     public void append(List<LogFrame> frames) {
         try {
@@ -162,45 +174,46 @@ public final class Journal implements AutoCloseable {
                 writeLock.unlock();
             }
         } catch (IOException e) {
-            throw failedAppend(e);
+            throw handleAppendFailure(e);
         }
         pool.prepareAhead();
     }
 
     /**
-     * Room is made when a file is made, so a full disk here is a matter of file systems that never
-     * write in place. What was written of the frames is left to an earlier life.
+     * Handles a failed write and returns the exception to throw. Files are preallocated, so a full
+     * disk can cause this only on a copy-on-write file system. In that case a new incarnation is
+     * started, which invalidates any partly written frames.
      */
-    private WaystationException failedAppend(IOException cause) {
+    private WaystationException handleAppendFailure(IOException cause) {
         lockAll();
         try {
-            if (appender.isRolled() || !DiskFull.isCauseOf(cause)) {
-                return breakWith(Damage.failed("writing to", folder, cause));
+            if (appender.hasRolled() || !DiskFull.isCauseOf(cause)) {
+                return markFailed(JournalErrors.failed("writing to", directory, cause));
             }
             forceLocked();
-            truncation.beginLife(appender.tail());
-            return DiskFull.error(folder, cause);
+            truncation.startIncarnation(appender.tail());
+            return DiskFull.error(directory, cause);
         } catch (IOException e) {
             e.addSuppressed(cause);
-            return breakWith(Damage.failed("writing to", folder, e));
+            return markFailed(JournalErrors.failed("writing to", directory, e));
         } finally {
             unlockAll();
         }
     }
 
     /**
-     * Makes durable what was appended before the call. Appending goes on meanwhile.
+     * Fsyncs all frames that were appended before the call. Appends may continue concurrently.
      *
-     * @return the last index that survives a power cut
-     * @throws WaystationException {@code FATAL} when it failed: it is not tried again, because an
-     *     operating system reports such an error once and forgets the data
+     * @return the last index that survives a power failure
+     * @throws WaystationException {@code FATAL} if the fsync failed. It is never retried, because
+     *     the operating system reports such an error only once and discards the data.
      */
     public long force() {
         forceLock.lock();
         try {
             return forceLocked();
         } catch (IOException e) {
-            throw breakWith(Damage.failed("forcing", folder, e));
+            throw markFailed(JournalErrors.failed("forcing", directory, e));
         } finally {
             forceLock.unlock();
         }
@@ -212,32 +225,36 @@ public final class Journal implements AutoCloseable {
         try {
             checkUsable();
             target = appender.tail().index;
-            forcing.clear();
+            filesToSync.clear();
             for (LiveFile file : live.all()) {
                 if (file.isDirty) {
                     file.isDirty = false;
-                    forcing.add(file);
+                    filesToSync.add(file);
                 }
             }
             appender.startAtBlock();
         } finally {
             writeLock.unlock();
         }
-        for (int i = 0; i < forcing.size(); i++) {
-            force(forcing.get(i).file);
+        for (int i = 0; i < filesToSync.size(); i++) {
+            force(filesToSync.get(i).file);
         }
         writeLock.lock();
         try {
-            // Again: the first frame that can tell of this force is one that recovery looks for.
+            // Align again, because recovery looks only at block boundaries for the first frame that
+            // records this fsync.
             appender.startAtBlock();
-            live.forced(target);
+            live.markForced(target);
         } finally {
             writeLock.unlock();
         }
         return target;
     }
 
-    /** A file can be recycled meanwhile, and closed: what it holds is needed no more then. */
+    /**
+     * Fsyncs a file, unless it was recycled and closed concurrently, in which case its frames are
+     * no longer needed.
+     */
     private void force(JournalFile file) throws IOException {
         try {
             file.force();
@@ -255,11 +272,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Forgets every frame behind an index, durably: a crash at any step leaves the log ending there
+     * Durably removes all frames after an index. After a crash, the log ends either at that index
      * or where it ended before.
      *
-     * @param lastIndexKept at least {@code firstIndex - 1}; nothing happens when it is not below
-     *     {@code lastIndex}
+     * @param lastIndexKept at least {@code firstIndex - 1}; the call has no effect unless it is
+     *     below {@code lastIndex}
      */
     public void truncateSuffix(long lastIndexKept) {
         lockAll();
@@ -274,19 +291,20 @@ public final class Journal implements AutoCloseable {
                     lastIndexKept,
                     live.bounds().firstIndex());
             forceLocked();
-            truncation.cutBehind(lastIndexKept);
+            truncation.truncateAfter(lastIndexKept);
         } catch (IOException e) {
-            throw breakWith(Damage.failed("truncating", folder, e));
+            throw markFailed(JournalErrors.failed("truncating", directory, e));
         } finally {
             unlockAll();
         }
     }
 
     /**
-     * Forgets every frame, durably; the next one has these coordinates. A crash at any step leaves
-     * the log empty there, or as it was.
+     * Durably removes all frames, and restarts the log at the given index and position. After a
+     * crash, the log is either reset or unchanged.
      *
-     * @throws WaystationException {@code RETRY} when there is no room for a file: nothing changed
+     * @throws WaystationException {@code RETRY} if there is no space for a new file; nothing was
+     *     changed
      */
     public void reset(long nextIndex, long nextPosition) {
         Check.input(
@@ -299,15 +317,15 @@ public final class Journal implements AutoCloseable {
             checkUsable();
             truncation.restart(nextIndex, nextPosition, pool.take(settings.fileBytes()));
         } catch (IOException e) {
-            throw breakWith(Damage.failed("resetting", folder, e));
+            throw markFailed(JournalErrors.failed("resetting", directory, e));
         } finally {
             unlockAll();
         }
     }
 
     /**
-     * Allows frames before an index to be forgotten: files that hold no other are recycled. Never
-     * takes the last file, nor what is not yet forced.
+     * Recycles the files that contain only frames before an index. Never recycles the last file or
+     * a file with unsynced frames.
      */
     public void recycle(long firstIndexNeeded) {
         recycleLock.lock();
@@ -315,11 +333,11 @@ public final class Journal implements AutoCloseable {
             for (LiveFile file = removeFirst(firstIndexNeeded);
                     file != null;
                     file = removeFirst(firstIndexNeeded)) {
-                // Each durably before the next, so that a crash never leaves a gap.
+                // Make each removal durable before the next, so that a crash never leaves a gap.
                 pool.recycle(file.file);
             }
         } catch (IOException e) {
-            throw breakWith(Damage.failed("recycling files of", folder, e));
+            throw markFailed(JournalErrors.failed("recycling files of", directory, e));
         } finally {
             recycleLock.unlock();
         }
@@ -343,38 +361,38 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * The frame at an index, with a payload of its own; null when it is no longer or not yet there.
+     * Returns the frame at an index with a copy of its payload, or null if the journal does not
+     * contain it.
      *
-     * @throws WaystationException {@code FATAL} when it is not what was written
+     * @throws WaystationException {@code FATAL} if the frame is corrupt
      */
     public @Nullable LogFrame read(long index) {
         return reader.read(index);
     }
 
     /**
-     * The index of the frame whose record covers a position, if one does: another one in a hole, or
-     * -1. Does not block.
+     * Returns the index of the frame whose record contains a position, or -1 if the position is
+     * outside the journal. For a position in a gap, the result is a frame that does not contain it,
+     * or -1. Does not block.
      */
     public long indexOf(long position) {
         return reader.indexOf(position);
     }
 
     /**
-     * Reads the frames from an index to the last one appended before the call, in large steps.
+     * Visits the frames from an index up to the last one appended before the call, using large
+     * sequential reads.
      *
      * @param index at least {@code firstIndex}
-     * @param visitor gets each frame; its payload is valid only during the call
-     * @throws WaystationException {@code ERROR} when a frame is not, or no longer, there; {@code
-     *     FATAL} when one is not what was written
+     * @param visitor receives each frame; the payload is valid only during the call
+     * @throws WaystationException {@code ERROR} if a frame is not in the journal; {@code FATAL} if
+     *     a frame is corrupt
      */
     public void forEachFrom(long index, Consumer<LogFrame> visitor) {
         reader.forEachFrom(index, visitor);
     }
 
-    /**
-     * Forces what was appended, notes that this was a clean stop, and closes the files. Harmless
-     * when it was called before.
-     */
+    /** Fsyncs the appended frames, records a clean shutdown and closes the files. Idempotent. */
     @Override
     public void close() {
         lockAll();
@@ -382,19 +400,19 @@ public final class Journal implements AutoCloseable {
             if (closed) {
                 return;
             }
-            if (broken == null) {
+            if (fatalError == null) {
                 forceLocked();
                 startFile.put(startFile.get().stopped(live.forcedIndex()));
             }
         } catch (IOException e) {
-            throw breakWith(Damage.failed("closing", folder, e));
+            throw markFailed(JournalErrors.failed("closing", directory, e));
         } finally {
             closeFiles();
             unlockAll();
         }
     }
 
-    /** Closes the files without writing anything, as the end of the process would. */
+    /** Closes the files without writing anything, as a process crash would. */
     public void abandon() {
         lockAll();
         try {
@@ -413,21 +431,21 @@ public final class Journal implements AutoCloseable {
             }
             startFile.close();
         } catch (IOException e) {
-            LOG.warn("Closing the files of {} failed: {}", folder, e.getMessage());
+            LOG.warn("Closing the files of {} failed: {}", directory, e.getMessage());
         }
     }
 
     private void checkUsable() {
-        WaystationException cause = broken;
+        WaystationException cause = fatalError;
         if (cause != null) {
             throw new WaystationException(
                     Category.FATAL, "The journal failed before: " + cause.getMessage(), cause);
         }
-        Check.that(!closed, "the journal %s is closed", folder);
+        Check.that(!closed, "the journal %s is closed", directory);
     }
 
-    private WaystationException breakWith(WaystationException cause) {
-        broken = cause;
+    private WaystationException markFailed(WaystationException cause) {
+        fatalError = cause;
         return cause;
     }
 

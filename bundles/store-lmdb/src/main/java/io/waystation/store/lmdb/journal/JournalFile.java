@@ -5,40 +5,41 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * An open file. Writing, preallocating and renaming are for one thread at a time; reading and
- * forcing are for any thread at any time. An interrupt of the calling thread harms no call.
+ * An open journal file. Only one thread at a time may write, preallocate or rename; any thread may
+ * read or fsync at any time. Interrupting the calling thread does not affect any operation.
  */
 public interface JournalFile extends AutoCloseable {
 
-    /** Where the file is now. */
+    /** Returns the file's current path. */
     Path path();
 
     long size() throws IOException;
 
     /**
-     * Writes the first {@code count} buffers, from position to limit, one behind the other, as few
-     * calls of the operating system as possible.
+     * Writes the remaining bytes of the first {@code count} buffers consecutively at a file offset,
+     * with as few system calls as possible.
      */
     void write(ByteBuffer[] sources, int count, long at) throws IOException;
 
     /**
-     * Fills the buffer up to its limit, or to the end of the file.
+     * Reads from a file offset until the buffer is full or the file ends.
      *
-     * @return bytes read; 0 at or behind the end of the file
+     * @return the number of bytes read; 0 at or beyond the end of the file
      */
     int read(ByteBuffer target, long at) throws IOException;
 
-    /** Writes zeros from the end of the file to this size, durably, the size included. */
+    /** Extends the file with zeros to the given size, and fsyncs its content and size. */
     void preallocate(long size) throws IOException;
 
     /**
-     * Makes durable what was written before the call. After an error it is unknown what is on the
-     * device; trying again proves nothing.
+     * Fsyncs all earlier writes. After an error the content of the device is unknown, even if a
+     * retry succeeds.
      */
     void force() throws IOException;
 
     /**
-     * Moves within the folder, replacing what has the name, durably after a force of the folder.
+     * Renames the file within its directory, replacing any file of that name. The rename is durable
+     * once the directory is fsynced.
      */
     void rename(String name) throws IOException;
 

@@ -5,30 +5,34 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file system as the journal uses it: {@link ChannelFiles} in production, a recording or
- * failing one in tests. Thread-safe; every method may block. Nothing but what the methods promise
- * survives a power cut.
+ * The file system operations that the journal uses: {@link ChannelFiles} in production, and
+ * recording or failing implementations in tests. A change survives a power failure only where a
+ * method guarantees it. Thread-safe; every method may block.
  */
 public interface JournalFiles {
 
-    /** Makes a folder and its parents where they do not exist, durably. */
-    void createFolder(Path folder) throws IOException;
+    /** Durably creates a directory and its missing parents. */
+    void createDirectory(Path directory) throws IOException;
 
-    /** Names of the regular files in a folder, in no order. */
-    List<String> list(Path folder) throws IOException;
+    /** Returns the names of the regular files in a directory, in no particular order. */
+    List<String> list(Path directory) throws IOException;
 
-    /** Opens a file that exists. */
+    /** Opens an existing file. */
     JournalFile open(Path file) throws IOException;
 
-    /** Makes an empty file; replaces one that exists. Its name is durable after {@link #force}. */
+    /**
+     * Creates an empty file, replacing any existing one. Its name is durable after {@link #force}.
+     */
     JournalFile create(Path file) throws IOException;
 
-    /** Removes a file, durably after {@link #force}. An open one stays usable. */
+    /**
+     * Deletes a file. The deletion is durable after {@link #force}, and open handles remain usable.
+     */
     void delete(Path file) throws IOException;
 
-    /** Makes every name made, changed or removed in the folder durable. */
-    void force(Path folder) throws IOException;
+    /** Fsyncs a directory, which makes all its creations, renames and deletions durable. */
+    void force(Path directory) throws IOException;
 
-    /** Bytes that new files in the folder may still take. */
-    long usableBytes(Path folder) throws IOException;
+    /** Returns the disk space available for new files in a directory, in bytes. */
+    long usableBytes(Path directory) throws IOException;
 }

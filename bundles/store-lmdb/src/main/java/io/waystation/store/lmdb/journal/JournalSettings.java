@@ -3,17 +3,17 @@ package io.waystation.store.lmdb.journal;
 import io.waystation.spi.Check;
 
 /**
- * Sizes of a journal.
+ * The size settings of a journal.
  *
- * @param fileBytes of each file, but the first and those that hold one larger frame; a multiple of
- *     4 KiB
- * @param firstFileBytes of the first file of a new journal: small, so that a node starts fast; a
- *     multiple of 4 KiB
- * @param totalBytesMax that files in use may take; when the store is so far behind that one more
- *     would pass it, appends are refused
- * @param recycledFilesMax how many files that are no longer in use are kept to be written again
- * @param diskReserveBytes a new file is made only when this much stays free, so that the store can
- *     still drain the journal on a disk that is almost full
+ * @param fileBytes the size of each file, except the first file and any file for a single larger
+ *     frame; a multiple of 4 KiB
+ * @param firstFileBytes the size of a new journal's first file, which is small so that a node
+ *     starts quickly; a multiple of 4 KiB
+ * @param totalBytesMax the maximum total size of the live files; appends are refused when the flush
+ *     to LMDB is so far behind that another file would exceed it
+ * @param recycledFilesMax the maximum number of unused files that are kept for reuse
+ * @param diskReserveBytes the free space that must remain after a file is created, so that the
+ *     journal can still be flushed to LMDB on an almost full disk
  */
 public record JournalSettings(
         long fileBytes,

@@ -6,22 +6,23 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A file that holds frames of the log, with the places of its frames. One thread adds; any thread
- * reads, and checks what it finds there: a file that is recycled meanwhile is not locked.
+ * A journal file that contains frames of the log, with an in-memory index of their offsets and
+ * positions. One thread adds frames. Any thread may read, but must validate the data, because the
+ * file can be recycled during a read.
  */
 final class LiveFile {
-    private static final int PLACES_INITIAL = 1024;
+    private static final int INITIAL_CAPACITY = 1024;
 
     final JournalFile file;
     final FileHeader header;
 
-    /** Offset of each frame, and where the log stands there. */
-    private volatile int[] offsets = new int[PLACES_INITIAL];
+    /** The file offset of each frame. {@code positions} holds the corresponding log positions. */
+    private volatile int[] offsets = new int[INITIAL_CAPACITY];
 
-    private volatile long[] positions = new long[PLACES_INITIAL];
+    private volatile long[] positions = new long[INITIAL_CAPACITY];
     private volatile int count;
 
-    /** Whether something was written that was not forced; guarded by the journal's lock. */
+    /** True if the file has unsynced writes. Guarded by the journal's write lock. */
     boolean isDirty;
 
     LiveFile(JournalFile file, FileHeader header) {
@@ -30,19 +31,19 @@ final class LiveFile {
     }
 
     /**
-     * Makes a file part of the log: its header is durable before its name is, and the name before
-     * this returns.
+     * Turns a spare file into a live file. The header is made durable before the rename, and the
+     * rename before this method returns.
      */
-    static LiveFile begin(Path folder, JournalFiles files, JournalFile spare, FileHeader header)
+    static LiveFile begin(Path directory, JournalFiles files, JournalFile spare, FileHeader header)
             throws IOException {
         spare.write(new ByteBuffer[] {header.asHeader()}, 1, 0);
         spare.force();
         spare.rename(FileNames.live(header.sequence()));
-        files.force(folder);
+        files.force(directory);
         return new LiveFile(spare, header);
     }
 
-    /** Where its frames end at the latest. */
+    /** Returns the offset at which the space for frames ends. */
     long framesEnd() {
         return FileHeader.framesEnd(header.size());
     }
@@ -55,8 +56,11 @@ final class LiveFile {
         return header.firstIndex() + count - 1;
     }
 
-    /** Adds a frame; not yet counted. */
-    void place(int ordinal, long offset, long position) {
+    /**
+     * Records a frame's offset and position. The frame stays invisible until {@link #setCount}
+     * includes it.
+     */
+    void recordFrame(int ordinal, long offset, long position) {
         if (ordinal == offsets.length) {
             offsets = Arrays.copyOf(offsets, ordinal * 2);
             positions = Arrays.copyOf(positions, ordinal * 2);
@@ -65,26 +69,29 @@ final class LiveFile {
         positions[ordinal] = position;
     }
 
-    /** Makes the first frames, and only those, visible. */
+    /** Sets the number of frames that are visible to readers. */
     void setCount(int frames) {
         count = frames;
     }
 
-    /** Offset of a frame; the caller knows that it is there. */
+    /** Returns the file offset of a frame, which must be in this file. */
     long offsetOf(long index) {
         return offsets[(int) (index - header.firstIndex())];
     }
 
-    /** Position at which a frame starts; the caller knows that it is there. */
+    /** Returns the log position at which a frame starts. The frame must be in this file. */
     long positionOf(long index) {
         return positions[(int) (index - header.firstIndex())];
     }
 
-    /** The last frame that starts at or before a position; at least one does. */
+    /**
+     * Returns the index of the last frame that starts at or before a position. At least one such
+     * frame must exist.
+     */
     long indexAt(long position) {
         int low = 0;
         int high = count - 1;
-        // Read behind the count, so that it has room for as many.
+        // Read the array after the count, so that it is large enough for that count.
         long[] starts = positions;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The files of the log in order, at least one. Changed by one thread at a time, which replaces the
- * whole array; any thread reads.
+ * The ordered list of a journal's live files, which is never empty. It is copy-on-write: one thread
+ * at a time may change it, and any thread may read it.
  */
 final class LiveFiles {
     private volatile LiveFile[] files;
@@ -19,44 +19,44 @@ final class LiveFiles {
     private volatile long bytesInUse;
     private volatile long forcedIndex;
 
-    LiveFiles(List<LiveFile> files, Tail tail) {
+    LiveFiles(List<LiveFile> files, LogEnd tail) {
         this.files = files.toArray(LiveFile[]::new);
         this.bounds = bounds(first(), tail);
         this.bytesInUse = bytesUpTo(tail);
         this.forcedIndex = tail.index;
     }
 
-    /** What readers may see. */
+    /** Returns the range of frames that is visible to readers. */
     LogBounds bounds() {
         return bounds;
     }
 
-    /** Sizes of all, of the last one only what is written. */
+    /** Returns the total size of the files, counting only the written part of the last one. */
     long bytesInUse() {
         return bytesInUse;
     }
 
-    /** The last index that survives a power cut. */
+    /** Returns the last index that survives a power failure. */
     long forcedIndex() {
         return forcedIndex;
     }
 
-    /** Everything up to an index survives one from now on. */
-    void forced(long index) {
+    /** Records that all frames up to an index have been fsynced. */
+    void markForced(long index) {
         forcedIndex = index;
     }
 
-    /** Shows readers the files as they are now, up to a tail. */
-    void publish(Tail tail) {
+    /** Makes the current files visible to readers, up to the given end of the log. */
+    void publish(LogEnd tail) {
         bounds = bounds(first(), tail);
         bytesInUse = bytesUpTo(tail);
     }
 
-    private long bytesUpTo(Tail tail) {
+    private long bytesUpTo(LogEnd tail) {
         return bytes() - last().header.size() + tail.offset;
     }
 
-    private static LogBounds bounds(LiveFile first, Tail tail) {
+    private static LogBounds bounds(LiveFile first, LogEnd tail) {
         return new LogBounds(
                 first.header.firstIndex(),
                 tail.index,
@@ -74,19 +74,22 @@ final class LiveFiles {
     }
 
     LiveFile last() {
-        LiveFile[] now = files;
-        return now[now.length - 1];
+        LiveFile[] current = files;
+        return current[current.length - 1];
     }
 
     void add(LiveFile file) {
-        LiveFile[] now = files;
-        LiveFile[] more = Arrays.copyOf(now, now.length + 1);
-        more[now.length] = file;
+        LiveFile[] current = files;
+        LiveFile[] more = Arrays.copyOf(current, current.length + 1);
+        more[current.length] = file;
         files = more;
     }
 
-    /** Takes the first file away from readers: from the bounds before it is gone. */
-    void removeFirst(Tail tail) {
+    /**
+     * Removes the first file. The bounds are updated first, so that they never include a removed
+     * file.
+     */
+    void removeFirst(LogEnd tail) {
         bounds = bounds(files[1], tail);
         files = Arrays.copyOfRange(files, 1, files.length);
         publish(tail);
@@ -96,12 +99,12 @@ final class LiveFiles {
         files = Arrays.copyOf(files, files.length - 1);
     }
 
-    /** Replaces all by one. */
+    /** Replaces all files with the given one. */
     void reset(LiveFile file) {
         files = new LiveFile[] {file};
     }
 
-    /** Sizes of all. */
+    /** Returns the total allocated size of the files. */
     long bytes() {
         long bytes = 0;
         for (LiveFile file : files) {
@@ -110,23 +113,26 @@ final class LiveFiles {
         return bytes;
     }
 
-    /** The file that holds a frame; null when none does. */
-    @Nullable LiveFile holding(long index) {
-        LiveFile[] now = files;
-        for (int i = now.length - 1; i >= 0; i--) {
-            if (now[i].header.firstIndex() <= index) {
-                return index <= now[i].lastIndex() ? now[i] : null;
+    /** Returns the file that contains a frame, or null if there is none. */
+    @Nullable LiveFile fileOf(long index) {
+        LiveFile[] current = files;
+        for (int i = current.length - 1; i >= 0; i--) {
+            if (current[i].header.firstIndex() <= index) {
+                return index <= current[i].lastIndex() ? current[i] : null;
             }
         }
         return null;
     }
 
-    /** The last frame that starts at or before a position, or -1. */
+    /**
+     * Returns the index of the last frame that starts at or before a position, or -1 if there is
+     * none.
+     */
     long indexAt(long position) {
-        LiveFile[] now = files;
-        for (int i = now.length - 1; i >= 0; i--) {
-            if (now[i].header.firstPosition() <= position && now[i].count() > 0) {
-                return now[i].indexAt(position);
+        LiveFile[] current = files;
+        for (int i = current.length - 1; i >= 0; i--) {
+            if (current[i].header.firstPosition() <= position && current[i].count() > 0) {
+                return current[i].indexAt(position);
             }
         }
         return -1;

@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * Small facts, one file each, replaced as a whole. Big-endian: magic (8 bytes), length of the value
- * (int32), CRC-32C of length, name and value (int32), value. Thread-safe.
+ * Stores small metadata values, each in its own file that is replaced atomically. The layout is
+ * big-endian: magic (8 bytes), length of the value (int32), CRC-32C of length, name and value
+ * (int32), value. Thread-safe.
  */
 final class MetaFiles implements LogMeta {
     private static final long MAGIC = 0x57_53_4A_4D_45_54_41_31L; // WSJMETA1
@@ -23,22 +24,22 @@ final class MetaFiles implements LogMeta {
     private static final int VALUE_LENGTH_MAX = 64 << 10;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9-]{1,64}");
 
-    private final Path folder;
+    private final Path directory;
     private final JournalFiles files;
     private final Map<String, byte[]> values = new ConcurrentHashMap<>();
 
-    MetaFiles(Path folder, JournalFiles files) {
-        this.folder = folder;
+    MetaFiles(Path directory, JournalFiles files) {
+        this.directory = directory;
         this.files = files;
     }
 
     /**
-     * Reads the fact in a file of the folder.
+     * Loads a metadata file from the journal's directory.
      *
-     * @throws io.waystation.spi.WaystationException ({@code FATAL}) when it is damaged
+     * @throws io.waystation.spi.WaystationException ({@code FATAL}) if the file is damaged
      */
     void load(String fileName) throws IOException {
-        Path path = folder.resolve(fileName);
+        Path path = directory.resolve(fileName);
         String name = fileName.substring(FileNames.META_PREFIX.length());
         try (JournalFile file = files.open(path)) {
             long size = file.size();
@@ -50,12 +51,12 @@ final class MetaFiles implements LogMeta {
             if (content.limit() < HEADER_LENGTH
                     || content.getLong(0) != MAGIC
                     || content.getInt(8) != content.limit() - HEADER_LENGTH) {
-                throw Damage.in(path, "invalid metadata file of " + size + " bytes");
+                throw JournalErrors.damaged(path, "invalid metadata file of " + size + " bytes");
             }
             byte[] value = new byte[content.limit() - HEADER_LENGTH];
             content.get(HEADER_LENGTH, value);
             if (content.getInt(12) != crc(name, value)) {
-                throw Damage.in(path, "checksum does not match");
+                throw JournalErrors.damaged(path, "checksum does not match");
             }
             values.put(name, value);
         }
@@ -77,7 +78,7 @@ final class MetaFiles implements LogMeta {
                 value.length,
                 VALUE_LENGTH_MAX);
         String fileName = FileNames.META_PREFIX + name;
-        Path temporary = folder.resolve(fileName + FileNames.TEMPORARY);
+        Path temporary = directory.resolve(fileName + FileNames.TEMPORARY);
         ByteBuffer content = ByteBuffer.allocateDirect(HEADER_LENGTH + value.length);
         content.putLong(MAGIC).putInt(value.length).putInt(crc(name, value)).put(value).flip();
         boolean isReplaced = false;
@@ -86,11 +87,11 @@ final class MetaFiles implements LogMeta {
             file.force();
             isReplaced = true;
             file.rename(fileName);
-            files.force(folder);
+            files.force(directory);
         } catch (IOException e) {
             throw !isReplaced && DiskFull.isCauseOf(e)
-                    ? DiskFull.error(folder, e)
-                    : Damage.failed("writing", folder.resolve(fileName), e);
+                    ? DiskFull.error(directory, e)
+                    : JournalErrors.failed("writing", directory.resolve(fileName), e);
         }
         values.put(name, value.clone());
     }

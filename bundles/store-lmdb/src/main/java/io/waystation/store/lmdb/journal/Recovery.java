@@ -11,42 +11,44 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Finds the end of the log after whatever stopped it. Reads only: a journal that turns out to be
- * damaged is left as it is.
+ * Finds the end of the log after a shutdown or crash. It only reads, so a damaged journal is left
+ * unchanged.
  *
- * <p>The log ends at the first frame that does not continue the chain. That is the torn tail of a
- * power cut, unless something tells that what is missing was forced: the start of this life was
- * behind it, the journal was closed behind it, or a frame further on was written when it was known
- * to be forced. Then it is damage. For one thread.
+ * <p>The log ends before the first frame that does not continue the chain. This is normally the
+ * torn tail of a power failure. It is reported as damage if there is evidence that the missing
+ * frame was fsynced: the current incarnation started after it, the journal was closed after it, or
+ * a later frame records it as fsynced. Not thread-safe.
  */
 final class Recovery {
-    private final Start start;
+    private final StartRecord start;
     private final ChainRule rule;
     private final List<LiveFile> files;
     private final FrameReader reader = new FrameReader();
-    private final Tail tail;
+    private final LogEnd tail;
 
-    /** The frame that was found to continue, and where. */
+    /** The header of the successor frame that {@link #find} located at {@code foundAt}. */
     private @Nullable FrameHeader found;
 
     private long foundAt;
 
     /**
-     * @param files in order, without a gap, at least one
+     * Creates a recovery.
+     *
+     * @param files at least one file, with consecutive sequence numbers
      */
-    Recovery(Start start, ChainRule rule, List<LiveFile> files) {
+    Recovery(StartRecord start, ChainRule rule, List<LiveFile> files) {
         this.start = start;
         this.rule = rule;
         this.files = files;
-        this.tail = Tail.before(files.getFirst().header);
+        this.tail = LogEnd.before(files.getFirst().header);
     }
 
     /**
-     * Finds the frames of all files.
+     * Scans and indexes the frames of all files.
      *
-     * @return how many of the files are part of the log
-     * @throws io.waystation.spi.WaystationException ({@code FATAL}) when something that was forced
-     *     is damaged or missing
+     * @return the number of leading files that are part of the log
+     * @throws io.waystation.spi.WaystationException ({@code FATAL}) if fsynced data is damaged or
+     *     missing
      */
     int run() throws IOException {
         checkKept(files.getFirst());
@@ -60,18 +62,21 @@ final class Recovery {
         return used;
     }
 
-    /** The end of the log, in the last file that is part of it. */
-    Tail tail() {
+    /** Returns the end of the log, which lies in the last file that is part of it. */
+    LogEnd tail() {
         return tail;
     }
 
-    /** A file that was still empty when this life began may have been begun by an earlier one. */
+    /**
+     * Returns whether a file continues the log. A file that was still empty when the current
+     * incarnation started may belong to an earlier incarnation.
+     */
     private boolean continues(FileHeader next) {
-        boolean alive =
+        boolean isValidIncarnation =
                 next.firstIndex() - 1 > start.keptIndex()
-                        ? next.life() == start.life()
-                        : next.life() <= start.life();
-        return alive
+                        ? next.incarnation() == start.incarnation()
+                        : next.incarnation() <= start.incarnation();
+        return isValidIncarnation
                 && next.firstIndex() == tail.index + 1
                 && next.chainBefore() == tail.chain
                 && next.firstPosition() == tail.position;
@@ -83,7 +88,7 @@ final class Recovery {
         while (find(file, next)) {
             FrameHeader frame = Objects.requireNonNull(found);
             tail.position = positionOfFound();
-            file.place(ordinal++, foundAt, tail.position);
+            file.recordFrame(ordinal++, foundAt, tail.position);
             tail.advance(frame, foundAt);
             file.setCount(ordinal);
             checkKept(file);
@@ -91,25 +96,25 @@ final class Recovery {
     }
 
     /**
-     * Finds the frame behind the tail: where the one before ends, or at the next block if the log
-     * was forced or a new life began between the two. When a life began there, an earlier one may
-     * have left a frame of its own: of the two places, and of the beginning of the next file, the
-     * one with the latest life is where the log goes on.
+     * Finds the next frame. It starts where the previous frame ends, or at the next block boundary
+     * if an fsync or a new incarnation came between them. An earlier incarnation may have left a
+     * stale frame, so the log continues with the latest incarnation among these two offsets and the
+     * start of the next file.
      */
     private boolean find(LiveFile file, @Nullable FileHeader next) throws IOException {
-        long near = tail.offset;
-        long far = FrameHeader.nextBlock(near);
-        FrameHeader first = candidate(file, near);
-        FrameHeader second = far == near ? null : candidate(file, far);
-        if (second != null && (first == null || second.life() > first.life())) {
+        long adjacent = tail.offset;
+        long aligned = FrameHeader.nextBlock(adjacent);
+        FrameHeader first = candidate(file, adjacent);
+        FrameHeader second = aligned == adjacent ? null : candidate(file, aligned);
+        if (second != null && (first == null || second.incarnation() > first.incarnation())) {
             found = second;
-            foundAt = far;
+            foundAt = aligned;
         } else {
             found = first;
-            foundAt = near;
+            foundAt = adjacent;
         }
         return found != null
-                && (next == null || next.life() <= found.life() || !continues(next))
+                && (next == null || next.incarnation() <= found.incarnation() || !continues(next))
                 && reader.isIntact(found, foundAt, positionOfFound());
     }
 
@@ -132,7 +137,7 @@ final class Recovery {
     private void checkKept(LiveFile file) {
         if (tail.index == start.keptIndex()
                 && (tail.chain != start.keptChain() || tail.position != start.keptPosition())) {
-            throw Damage.at(
+            throw JournalErrors.damagedAt(
                     file.file.path(),
                     tail.offset,
                     tail.index,
@@ -149,22 +154,27 @@ final class Recovery {
         if (start.isStopped()) {
             return;
         }
-        checkBehind(last, last, FrameHeader.nextBlock(tail.offset));
-        for (LiveFile behind : files.subList(used, files.size())) {
-            if (behind.header.life() == start.life() && behind.header.forcedIndex() >= lost) {
-                throw damaged(last, behind.file.path() + " was started after it was fsynced");
+        checkLaterFrames(last, last, FrameHeader.nextBlock(tail.offset));
+        for (LiveFile later : files.subList(used, files.size())) {
+            if (later.header.incarnation() == start.incarnation()
+                    && later.header.forcedIndex() >= lost) {
+                throw damaged(last, later.file.path() + " was started after it was fsynced");
             }
-            checkBehind(last, behind, FileHeader.LENGTH);
+            checkLaterFrames(last, later, FileHeader.LENGTH);
         }
         checkNextFile(last);
     }
 
-    /** Looks for a frame of this life that was written when what is missing was forced. */
-    private void checkBehind(LiveFile last, LiveFile file, long from) throws IOException {
+    /**
+     * Fails if a later frame of the current incarnation records that the missing frame was fsynced.
+     */
+    private void checkLaterFrames(LiveFile last, LiveFile file, long from) throws IOException {
         reader.open(file.file);
         for (long at = from; at < file.framesEnd(); at += FrameHeader.BLOCK) {
             FrameHeader frame = reader.header(at, file.framesEnd());
-            if (frame != null && frame.life() == start.life() && frame.forcedIndex() > tail.index) {
+            if (frame != null
+                    && frame.incarnation() == start.incarnation()
+                    && frame.forcedIndex() > tail.index) {
                 throw damaged(
                         last,
                         "the frame at offset "
@@ -177,22 +187,26 @@ final class Recovery {
         }
     }
 
-    /** The trailer tells of a next file, which was durable before the trailer was written. */
+    /**
+     * Fails if the trailer refers to a next file that is missing. That file was durable before the
+     * trailer was written.
+     */
     private void checkNextFile(LiveFile last) throws IOException {
         reader.open(last.file);
         ByteBuffer block = reader.block(FileHeader.trailerAt(last.header.size()));
         FileHeader next = FileHeader.trailer(block);
         if (next != null
                 && next.sequence() == last.header.sequence() + 1
-                && next.life() == start.life()
+                && next.incarnation() == start.incarnation()
                 && continues(next)) {
             Path missing = last.file.path().resolveSibling(FileNames.live(next.sequence()));
-            throw Damage.in(missing, "the next file of the log is missing or was replaced");
+            throw JournalErrors.damaged(
+                    missing, "the next file of the log is missing or was replaced");
         }
     }
 
     private RuntimeException damaged(LiveFile file, String why) {
-        return Damage.at(
+        return JournalErrors.damagedAt(
                 file.file.path(),
                 tail.offset,
                 tail.index + 1,

@@ -8,31 +8,32 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * The file of the journal's {@link Start}: two slots, written and forced one after the other with
- * the same content. So a power cut always leaves one of them whole, and later damage to one harms
- * nothing. For one thread.
+ * The file that stores the journal's {@link StartRecord} in two slots, which are written and
+ * fsynced one after the other with the same content. A power failure therefore always leaves one
+ * slot intact, and later corruption of one slot is harmless. Not thread-safe.
  */
 final class StartFile implements AutoCloseable {
     private static final int SLOT_LENGTH = FileHeader.LENGTH;
 
     private final JournalFile file;
-    private Start start;
+    private StartRecord start;
 
-    private StartFile(JournalFile file, Start start) {
+    private StartFile(JournalFile file, StartRecord start) {
         this.file = file;
         this.start = start;
     }
 
-    /** Makes the file with its first content: whole and durable, or not there. */
-    static StartFile create(Path folder, JournalFiles files, Start start) throws IOException {
-        Path temporary = folder.resolve(FileNames.START + FileNames.TEMPORARY);
+    /** Creates the file with its initial record, atomically and durably. */
+    static StartFile create(Path directory, JournalFiles files, StartRecord start)
+            throws IOException {
+        Path temporary = directory.resolve(FileNames.START + FileNames.TEMPORARY);
         JournalFile file = files.create(temporary);
         try {
             ByteBuffer[] both = {start.encode(), start.encode()};
             file.write(both, 2, 0);
             file.force();
             file.rename(FileNames.START);
-            files.force(folder);
+            files.force(directory);
         } catch (IOException e) {
             file.close();
             throw e;
@@ -41,13 +42,15 @@ final class StartFile implements AutoCloseable {
     }
 
     /**
-     * @throws io.waystation.spi.WaystationException ({@code FATAL}) when both slots are damaged
+     * Opens the file and reads the newest intact slot.
+     *
+     * @throws io.waystation.spi.WaystationException ({@code FATAL}) if both slots are damaged
      */
-    static StartFile open(Path folder, JournalFiles files) throws IOException {
-        Path path = folder.resolve(FileNames.START);
+    static StartFile open(Path directory, JournalFiles files) throws IOException {
+        Path path = directory.resolve(FileNames.START);
         JournalFile file = files.open(path);
-        Start first;
-        Start second;
+        StartRecord first;
+        StartRecord second;
         try {
             first = read(file, 0);
             second = read(file, SLOT_LENGTH);
@@ -57,28 +60,30 @@ final class StartFile implements AutoCloseable {
         }
         if (first == null && second == null) {
             file.close();
-            throw Damage.in(path, "both copies of the start count are damaged");
+            throw JournalErrors.damaged(path, "both copies of the start count are damaged");
         }
         boolean isFirst =
                 second == null || (first != null && first.revision() >= second.revision());
         return new StartFile(file, isFirst && first != null ? first : orThrow(second));
     }
 
-    private static Start orThrow(@Nullable Start start) {
+    private static StartRecord orThrow(@Nullable StartRecord start) {
         return Objects.requireNonNull(start);
     }
 
-    private static @Nullable Start read(JournalFile file, long at) throws IOException {
-        ByteBuffer slot = ByteBuffer.allocateDirect(Start.LENGTH);
-        return file.read(slot, at) == Start.LENGTH ? Start.decode(slot.flip(), file.path()) : null;
+    private static @Nullable StartRecord read(JournalFile file, long at) throws IOException {
+        ByteBuffer slot = ByteBuffer.allocateDirect(StartRecord.LENGTH);
+        return file.read(slot, at) == StartRecord.LENGTH
+                ? StartRecord.decode(slot.flip(), file.path())
+                : null;
     }
 
-    Start get() {
+    StartRecord get() {
         return start;
     }
 
-    /** Durable on return. */
-    void put(Start next) throws IOException {
+    /** Writes a record to both slots. It is durable on return. */
+    void put(StartRecord next) throws IOException {
         ByteBuffer[] slot = {next.encode()};
         file.write(slot, 1, 0);
         file.force();

@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Ends the log at another place than it did. A new {@linkplain Start life} begins there, so nothing
- * counts that an earlier one wrote behind it; a crash at any step leaves the log ending there or
- * where it ended before. Only while everything is forced, and nobody else writes.
+ * Truncates and resets the log. Each operation starts a new {@linkplain StartRecord incarnation},
+ * which invalidates all frames that earlier incarnations wrote after the new end. After a crash,
+ * the log ends either at its new end or at its old one. The caller must exclude all other writers,
+ * and must fsync the frames that are kept.
  */
 final class Truncation {
-    private final Path folder;
+    private final Path directory;
     private final JournalFiles files;
     private final ChainRule rule;
     private final FilePool pool;
@@ -17,20 +18,20 @@ final class Truncation {
     private final LiveFiles live;
     private final Appender appender;
 
-    Truncation(Opening opening, LiveFiles live, Appender appender) {
-        this.folder = opening.folder;
-        this.files = opening.files;
-        this.rule = opening.rule;
-        this.pool = opening.pool;
-        this.startFile = opening.startFile();
+    Truncation(JournalLoader loader, LiveFiles live, Appender appender) {
+        this.directory = loader.directory;
+        this.files = loader.files;
+        this.rule = loader.rule;
+        this.pool = loader.pool;
+        this.startFile = loader.startFile();
         this.live = live;
         this.appender = appender;
     }
 
-    /** Forgets every frame behind an index. */
-    void cutBehind(long lastIndexKept) throws IOException {
-        Tail kept = tailAt(lastIndexKept);
-        beginLife(kept);
+    /** Removes all frames after an index. */
+    void truncateAfter(long lastIndexKept) throws IOException {
+        LogEnd kept = tailAt(lastIndexKept);
+        startIncarnation(kept);
         appender.tail().set(kept);
         live.publish(kept);
         while (live.all().length > 1 && live.last().header.firstIndex() > lastIndexKept) {
@@ -43,60 +44,63 @@ final class Truncation {
         live.publish(kept);
     }
 
-    private Tail tailAt(long index) throws IOException {
-        LiveFile file = live.holding(index);
+    private LogEnd tailAt(long index) throws IOException {
+        LiveFile file = live.fileOf(index);
         if (file == null) {
-            return Tail.before(live.first().header);
+            return LogEnd.before(live.first().header);
         }
         FrameReader reader = new FrameReader();
         reader.open(file.file);
         long offset = file.offsetOf(index);
         FrameHeader frame = reader.header(offset, file.framesEnd());
         if (frame == null || frame.index() != index) {
-            throw Damage.at(
+            throw JournalErrors.damagedAt(
                     file.file.path(), offset, index, "the frame has changed since it was written");
         }
-        Tail kept = new Tail();
+        LogEnd kept = new LogEnd();
         kept.position = file.positionOf(index);
         kept.advance(frame, offset);
         return kept;
     }
 
-    /** Begins a life behind a tail; the tail belongs to it then. */
-    void beginLife(Tail kept) throws IOException {
-        Start before = startFile.get();
-        long life = rule.nextLife(before.life());
-        startFile.put(before.next(life, kept, live.first().header.sequence()));
-        kept.life = life;
-        live.forced(kept.index);
+    /**
+     * Starts a new incarnation at the given end of the log, and stores its number in {@code kept}.
+     */
+    void startIncarnation(LogEnd kept) throws IOException {
+        StartRecord before = startFile.get();
+        long incarnation = rule.nextIncarnation(before.incarnation());
+        startFile.put(before.next(incarnation, kept, live.first().header.sequence()));
+        kept.incarnation = incarnation;
+        live.markForced(kept.index);
         appender.startAtBlock();
     }
 
     /**
-     * Forgets every frame; the next one has these coordinates.
+     * Removes all frames, and restarts the log at the given index and position.
      *
-     * @param spare for the frames to come
+     * @param spare the file for the new log's frames
      */
     void restart(long nextIndex, long nextPosition, JournalFile spare) throws IOException {
-        Start before = startFile.get();
-        long life = rule.nextLife(before.life());
-        Tail empty = new Tail();
+        StartRecord before = startFile.get();
+        long incarnation = rule.nextIncarnation(before.incarnation());
+        LogEnd empty = new LogEnd();
         empty.index = nextIndex - 1;
         empty.position = nextPosition;
-        empty.chain = FrameHeader.chain(appender.tail().chain, 0, life);
+        empty.chain = FrameHeader.chain(appender.tail().chain, 0, incarnation);
         empty.offset = FileHeader.LENGTH;
-        // Of the life before: until the start file names it, the file is a leftover like any other.
-        empty.life = before.life();
+        // Use the old incarnation, so that the file counts as stale until the start file refers to
+        // it.
+        empty.incarnation = before.incarnation();
         long sequence = live.last().header.sequence() + 1;
         FileHeader header = Appender.headerFor(empty, sequence, 0, spare.size());
-        LiveFile begun = LiveFile.begin(folder, files, spare, header);
-        startFile.put(before.next(life, empty, sequence));
-        empty.life = life;
+        LiveFile started = LiveFile.begin(directory, files, spare, header);
+        startFile.put(before.next(incarnation, empty, sequence));
+        empty.incarnation = incarnation;
         LiveFile[] old = live.all();
-        live.reset(begun);
+        live.reset(started);
         appender.tail().set(empty);
         appender.startAtBlock();
-        live.forced(empty.index);
+        live.markForced(empty.index);
         live.publish(empty);
         for (LiveFile file : old) {
             pool.recycle(file.file);

@@ -19,8 +19,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * One pass over the blocks of a sealed segment with plain reads. It compares their checksums with
- * those in the segment's {@code checksums} file, or computes them if it has none. Not thread-safe.
+ * One pass over the blocks of a sealed segment with ordinary file I/O. It compares their checksums
+ * with the segment's {@code checksums} file, or computes them if that file is absent. Not
+ * thread-safe.
  *
  * <p>The file is big-endian: magic (8 bytes), length of the data file (int64), the CRC-32C of each
  * MiB (int32 each), the CRC-32C of all previous bytes (int32). Earlier releases ignore it.
@@ -43,7 +44,7 @@ final class BlockChecksums implements StoreScrub {
 
     BlockChecksums(Segment segment) {
         this.segment = segment;
-        file = segment.folder().resolve(FILE);
+        file = segment.directory().resolve(FILE);
         stored = load(file);
         length = stored == null ? segment.bytesOnDisk() : stored.getLong(Long.BYTES);
         computed = ByteBuffer.allocate(fileLength(length)).putLong(MAGIC).putLong(length);
@@ -93,9 +94,12 @@ final class BlockChecksums implements StoreScrub {
         return bytes;
     }
 
-    /** A failure here, such as too many open files, does not prove damage. */
+    /**
+     * Opens the data file. A failure, such as too many open files, is retriable because it does not
+     * prove damage.
+     */
     private RandomAccessFile open() {
-        Path data = segment.folder().resolve(Environment.DATA_FILE);
+        Path data = segment.directory().resolve(Environment.DATA_FILE);
         try {
             return new RandomAccessFile(data.toFile(), "r");
         } catch (IOException e) {

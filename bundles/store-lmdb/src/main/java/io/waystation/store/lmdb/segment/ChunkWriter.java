@@ -8,15 +8,18 @@ import io.waystation.store.lmdb.env.WriteTxn;
 import java.nio.ByteBuffer;
 
 /**
- * Puts frames into a segment: records as chunks, each a contiguous range of the log; for each chunk
- * a table of its frames, which also holds the payloads of frames without a record; and now and then
- * a mark in the time index.
+ * Writes frames to a segment. Records are packed into chunks, each a contiguous range of the log.
+ * Each chunk has a frame table, which also stores the payloads of frames without a record. A mark
+ * is added to the time index about every 64 KiB. Not thread-safe.
  */
 final class ChunkWriter implements FrameSource.Visitor {
-    /** With LMDB's 16 bytes in front a value fills its pages. */
+    /**
+     * The maximum size of a chunk. Together with LMDB's 16-byte page header, it exactly fills its
+     * overflow pages.
+     */
     static final int CHUNK_BYTES = (64 << 10) - 16;
 
-    /** Term, kind and length of a frame. */
+    /** The length of a frame table entry: term, kind and payload length. */
     static final int FRAME_LENGTH = Long.BYTES + 1 + Integer.BYTES;
 
     static final int TABLE_HEADER_LENGTH = CheckedValue.HEADER_LENGTH + Integer.BYTES + Long.BYTES;
@@ -39,7 +42,9 @@ final class ChunkWriter implements FrameSource.Visitor {
     private long lastMark;
 
     /**
-     * @param staging of {@link #CHUNK_BYTES}, outside the heap, lent
+     * Creates a writer that appends to a segment.
+     *
+     * @param staging a direct buffer of {@link #CHUNK_BYTES}, which the writer borrows
      */
     ChunkWriter(WriteTxn txn, SegmentMeta before, ByteBuffer staging) {
         this.txn = txn;
@@ -100,7 +105,7 @@ final class ChunkWriter implements FrameSource.Visitor {
         table.putLong(term).put(kind.tag()).putInt(length);
     }
 
-    /** Puts what is pending. */
+    /** Writes the pending chunk and frame table. */
     void endChunk() {
         if (staging.position() > 0) {
             putChunk(staging.flip());

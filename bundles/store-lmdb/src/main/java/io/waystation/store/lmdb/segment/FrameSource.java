@@ -4,17 +4,19 @@ import io.waystation.spi.log.FrameKind;
 
 import java.nio.ByteBuffer;
 
-/** Frames that go to LMDB. */
+/** Supplies the frames that a flush writes to LMDB. */
 public interface FrameSource {
 
     /** Visits each frame of {@code [fromIndex, toIndex]} in order. */
     void forEach(long fromIndex, long toIndex, Visitor visitor);
 
-    /** Sees frames. */
+    /** A callback that receives frames. */
     @FunctionalInterface
     interface Visitor {
         /**
-         * @param payload valid until this returns
+         * Receives one frame.
+         *
+         * @param payload the frame's payload, valid only during this call
          */
         void visit(long index, long term, FrameKind kind, ByteBuffer payload);
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/** The frames of one chunk, as LMDB holds them. Valid while its view is open. */
+/** The frame table of one chunk, read in place from LMDB. It is valid while its view is open. */
 final class FrameTable {
     private final long firstIndex;
     private final ByteBuffer value;
@@ -18,7 +18,7 @@ final class FrameTable {
         this.value = value;
     }
 
-    /** The last table that starts at or before an index, or null. */
+    /** Returns the last table that starts at or before an index, or null if there is none. */
     static @Nullable FrameTable at(View view, long index) {
         ByteBuffer key = SegmentKeys.frames(view.newKey(), index);
         if (!view.floor(key, SegmentKeys.TAG_LENGTH)) {
@@ -29,7 +29,7 @@ final class FrameTable {
         if (!CheckedValue.isIntact(found, value)) {
             throw view.damaged("the table of frame " + index + " has the wrong checksum");
         }
-        return new FrameTable(SegmentKeys.number(found), value);
+        return new FrameTable(SegmentKeys.firstNumber(found), value);
     }
 
     long firstIndex() {
@@ -40,7 +40,7 @@ final class FrameTable {
         return value.getInt(CheckedValue.HEADER_LENGTH);
     }
 
-    /** Where the first record of the table starts. */
+    /** Returns the log position of the table's first record. */
     long chunkPosition() {
         return value.getLong(CheckedValue.HEADER_LENGTH + Integer.BYTES);
     }
@@ -57,17 +57,17 @@ final class FrameTable {
         return value.getInt(at(ordinal) + Long.BYTES + 1);
     }
 
-    /** Where the log stands at this frame. */
+    /** Returns the log position at which a frame starts. */
     long position(int ordinal) {
         return chunkPosition() + lengthBefore(ordinal, true);
     }
 
-    /** The payload of a frame without a record. */
+    /** Returns the payload of a frame that has no record. */
     ByteBuffer payload(int ordinal) {
         return value.slice(at(count()) + lengthBefore(ordinal, false), length(ordinal));
     }
 
-    /** The index of the frame whose record covers a position, or -1. */
+    /** Returns the index of the frame whose record contains a position, or -1 if there is none. */
     long indexOf(long position) {
         long start = chunkPosition();
         for (int i = 0; i < count(); i++) {

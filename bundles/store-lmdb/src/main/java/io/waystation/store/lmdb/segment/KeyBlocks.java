@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
 
 /**
- * A sorted run of keys in LMDB: (hash, position) pairs in blocks, each under its run and first
- * pair.
+ * Reads and writes the sorted runs of a segment's key index. A run consists of blocks of (hash,
+ * position) pairs, and each block is keyed by its run number and first pair.
  */
 final class KeyBlocks {
     private static final int ENTRY_LENGTH = Integer.BYTES + Long.BYTES;
@@ -17,7 +17,7 @@ final class KeyBlocks {
 
     private KeyBlocks() {}
 
-    /** Writes a run: pairs come in ascending order, hashes unsigned. */
+    /** Writes one run. Pairs must be added in ascending order, with hashes compared as unsigned. */
     static final class Writer {
         private final WriteTxn txn;
         private final int run;
@@ -39,7 +39,7 @@ final class KeyBlocks {
             }
         }
 
-        /** Ends the run. */
+        /** Writes the last block and returns the run's descriptor. */
         SegmentMeta.KeyRun finish() {
             if (value.position() > CheckedValue.HEADER_LENGTH) {
                 putBlock();
@@ -58,19 +58,19 @@ final class KeyBlocks {
     }
 
     /**
-     * Hands over the positions of a hash within {@code [from, to)}, the last first.
+     * Visits the positions of a hash within {@code [from, to)}, newest first.
      *
-     * @return false when the visitor ended the walk
+     * @return false if the visitor stopped the iteration
      */
     static boolean walk(View view, int run, int hash, long from, long to, LongPredicate visitor) {
         long before = to;
         while (before > from) {
-            // The block that starts at or before the greatest pair that is still wanted.
+            // Find the last block that starts at or before the greatest pair not yet visited.
             ByteBuffer key = SegmentKeys.keys(view.newKey(), run, hash, before - 1);
             if (!view.floor(key, SegmentKeys.KEYS_PREFIX_LENGTH)) {
                 return true;
             }
-            ByteBuffer block = checked(view);
+            ByteBuffer block = verifiedBlock(view);
             for (int i = count(block) - 1; i >= 0; i--) {
                 int order = Integer.compareUnsigned(hash(block, i), hash);
                 long position = position(block, i);
@@ -88,8 +88,11 @@ final class KeyBlocks {
         return true;
     }
 
-    /** The checked block that a view is at; valid while the view is open. */
-    static ByteBuffer checked(View view) {
+    /**
+     * Returns the block at a view's cursor after verifying its checksum. It is valid while the view
+     * is open.
+     */
+    static ByteBuffer verifiedBlock(View view) {
         ByteBuffer key = view.key();
         ByteBuffer block = view.value().slice();
         if (!CheckedValue.isIntact(key, block)) {

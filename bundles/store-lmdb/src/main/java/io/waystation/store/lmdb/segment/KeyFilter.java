@@ -7,8 +7,9 @@ import io.waystation.store.lmdb.env.WriteTxn;
 import java.nio.ByteBuffer;
 
 /**
- * A Bloom filter over the keys of a sealed segment, about one wrong yes in a hundred: says without
- * a search that a segment does not hold a key. Cut into pages, of which one question reads one.
+ * A Bloom filter over the keys of a sealed segment, with a false-positive rate of about 1%. It lets
+ * a lookup skip segments that do not contain a key. The filter is split into pages, and a query
+ * reads only one of them.
  */
 final class KeyFilter {
     private static final int BITS_PER_KEY = 10;
@@ -19,7 +20,9 @@ final class KeyFilter {
     private final byte[][] pages;
 
     /**
-     * @param keys how many there will be
+     * Creates an empty filter.
+     *
+     * @param keys the number of keys that will be added
      */
     KeyFilter(long keys) {
         int count = Math.toIntExact(keys * BITS_PER_KEY / PAGE_BITS + 1);
@@ -27,7 +30,7 @@ final class KeyFilter {
     }
 
     void add(int hash) {
-        long bits = spread(hash);
+        long bits = mix(hash);
         byte[] page = pages[page(bits, pages.length)];
         for (int i = 0; i < PROBES; i++) {
             int bit = bit(bits, i);
@@ -35,9 +38,7 @@ final class KeyFilter {
         }
     }
 
-    /**
-     * @return how many pages it has
-     */
+    /** Writes the filter and returns its number of pages. */
     int write(WriteTxn txn) {
         ByteBuffer value = ByteBuffer.allocateDirect(CheckedValue.HEADER_LENGTH + PAGE_BYTES);
         for (int i = 0; i < pages.length; i++) {
@@ -49,12 +50,12 @@ final class KeyFilter {
         return pages.length;
     }
 
-    /** Whether a segment may hold a key; a segment without a filter may. */
-    static boolean mayHold(View view, int pages, int hash) {
+    /** Returns whether a segment may contain a key. Always true for a segment without a filter. */
+    static boolean mightContain(View view, int pages, int hash) {
         if (pages == 0) {
             return true;
         }
-        long bits = spread(hash);
+        long bits = mix(hash);
         ByteBuffer key = SegmentKeys.filter(view.newKey(), page(bits, pages));
         if (!view.exact(key) || !CheckedValue.isIntact(key, view.value().slice())) {
             throw view.damaged("the filter of the key index is invalid");
@@ -70,7 +71,7 @@ final class KeyFilter {
         return true;
     }
 
-    private static long spread(int hash) {
+    private static long mix(int hash) {
         long mixed = (hash & 0xFFFF_FFFFL) * 0x9E37_79B9_7F4A_7C15L;
         mixed = (mixed ^ (mixed >>> 32)) * 0xD6E8_FEB8_6659_FD93L;
         return mixed ^ (mixed >>> 32);
@@ -80,7 +81,7 @@ final class KeyFilter {
         return (int) ((bits >>> 33) % pages);
     }
 
-    /** Two halves of 14 bits make as many probes as wanted. */
+    /** Returns the bit for a probe, by double hashing with two 14-bit parts of the hash. */
     private static int bit(long bits, int probe) {
         int first = (int) bits;
         int second = (int) (bits >>> 14) | 1;

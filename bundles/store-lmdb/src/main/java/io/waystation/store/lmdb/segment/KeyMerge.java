@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Merges the sorted runs of a segment into one. */
+/** Merges the sorted key runs of a segment into one. An instance is a cursor over one input run. */
 final class KeyMerge {
     private final WriteTxn txn;
     private final int number;
@@ -20,11 +20,11 @@ final class KeyMerge {
         load(0, 0);
     }
 
-    /** Writes one run in the place of these and notes its keys in a filter. */
+    /** Replaces the given runs with one merged run, and adds all their keys to a filter. */
     static KeyRun merge(WriteTxn txn, List<KeyRun> runs, KeyFilter filter) {
         int number = runs.isEmpty() ? 1 : runs.getLast().number() + 1;
         KeyBlocks.Writer writer = new KeyBlocks.Writer(txn, number);
-        // Few runs, each with one block in memory.
+        // The merge keeps one block per run in memory, and there are few runs.
         PriorityQueue<KeyMerge> heads = new PriorityQueue<>(KeyMerge::compare);
         for (KeyRun run : runs) {
             KeyMerge head = new KeyMerge(txn, run.number());
@@ -79,12 +79,15 @@ final class KeyMerge {
         return hasEntry();
     }
 
-    /** Copies the first block at or behind a pair: writing moves what LMDB holds. */
+    /**
+     * Loads the first block at or after a pair. The block is copied, because writes can move LMDB's
+     * data.
+     */
     private void load(int hash, long position) {
         entry = 0;
         ByteBuffer key = SegmentKeys.keys(txn.newKey(), number, hash, position);
         if (txn.ceiling(key, SegmentKeys.KEYS_PREFIX_LENGTH)) {
-            ByteBuffer found = KeyBlocks.checked(txn);
+            ByteBuffer found = KeyBlocks.verifiedBlock(txn);
             block = ByteBuffer.allocate(found.limit()).put(found).flip();
         } else {
             block = ByteBuffer.allocate(0);

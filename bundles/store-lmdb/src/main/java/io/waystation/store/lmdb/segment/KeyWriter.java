@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Puts the keys of a flush into a segment as one sorted run. Small runs of earlier flushes are
- * taken into it, so that a trickle of messages does not leave a run each.
+ * Writes the keys of one flush to a segment as a sorted run. Small runs from earlier flushes are
+ * merged into it, so that a low message rate does not create many tiny runs.
  */
 final class KeyWriter {
-    /** A run of this many keys is left alone until its segment is sealed. */
+    /** The number of entries above which a run is not merged until its segment is sealed. */
     private static final int SMALL_RUN_ENTRIES = 16_384;
 
     private final WriteTxn txn;
@@ -30,9 +30,9 @@ final class KeyWriter {
     }
 
     /**
-     * Writes the keys of messages at or behind a position.
+     * Writes the keys of the messages at or after a position.
      *
-     * @return the segment's runs after it
+     * @return the segment's key runs after the write
      */
     static List<KeyRun> write(WriteTxn txn, List<KeyRun> runs, KeyList keys, long fromPosition) {
         KeyWriter writer = new KeyWriter(txn, keys.count());
@@ -49,17 +49,17 @@ final class KeyWriter {
         int number = runs.isEmpty() ? 1 : runs.getLast().number() + 1;
         while (!after.isEmpty()
                 && after.getLast().entries() <= Math.min(count, SMALL_RUN_ENTRIES)) {
-            take(after.removeLast());
+            absorb(after.removeLast());
         }
         after.add(writeSorted(number));
         return after;
     }
 
-    /** Reads a run and deletes it. */
-    private void take(KeyRun run) {
+    /** Moves the entries of an existing run into this writer and deletes the run. */
+    private void absorb(KeyRun run) {
         ByteBuffer key = SegmentKeys.keys(txn.newKey(), run.number(), 0, 0);
         while (txn.ceiling(key, SegmentKeys.KEYS_PREFIX_LENGTH)) {
-            ByteBuffer block = KeyBlocks.checked(txn);
+            ByteBuffer block = KeyBlocks.verifiedBlock(txn);
             for (int i = 0; i < KeyBlocks.count(block); i++) {
                 add(KeyBlocks.hash(block, i), KeyBlocks.position(block, i));
             }
@@ -68,7 +68,7 @@ final class KeyWriter {
         }
     }
 
-    /** Deletes the key that a view of the transaction is at. */
+    /** Deletes the key at the transaction's cursor. */
     static void delete(WriteTxn txn) {
         ByteBuffer found = copy(txn);
         txn.delete(txn.newKey().put(found).flip());
@@ -94,7 +94,7 @@ final class KeyWriter {
         KeyBlocks.Writer writer = new KeyBlocks.Writer(txn, number);
         long[] order = new long[count];
         for (int i = 0; i < count; i++) {
-            // Sorts as signed: the flipped sign makes that the unsigned order of hashes.
+            // Flip the sign bit, so that the signed sort orders the hashes as unsigned.
             order[i] = ((long) (hashes[i] ^ Integer.MIN_VALUE) << Integer.SIZE) | i;
         }
         Arrays.sort(order);
@@ -105,7 +105,10 @@ final class KeyWriter {
         return writer.finish();
     }
 
-    /** Among equal hashes the position decides; pairs taken from older runs came later. */
+    /**
+     * Sorts entries with equal hashes by position. They can be out of order because entries from
+     * older runs are added last.
+     */
     private void sortTies(long[] order) {
         int from = 0;
         for (int i = 1; i <= count; i++) {

@@ -7,16 +7,16 @@ import io.waystation.store.lmdb.index.Run;
 import java.nio.ByteBuffer;
 
 /**
- * Puts runs of messages into a segment, under (queue, first offset), packed. A short run is filled
- * up before a new one is begun.
+ * Writes queue index entries to a segment as packed runs, keyed by queue and first offset. An
+ * existing run is filled before a new one is started.
  */
 final class RunWriter {
-    /** Two runs of this many fill a page of LMDB's. */
+    /** The maximum number of entries in a run. Two full runs fill one LMDB page. */
     static final int ENTRIES_MAX = 160;
 
     static final int HEADER_LENGTH = CheckedValue.HEADER_LENGTH + Long.BYTES;
 
-    /** Position and tags. */
+    /** The length of an entry: position and tags hash. */
     static final int ENTRY_LENGTH = Long.BYTES + Integer.BYTES;
 
     private final WriteTxn txn;
@@ -27,24 +27,27 @@ final class RunWriter {
         this.txn = txn;
     }
 
-    /** Puts the messages of a run with ordinals in {@code [from, to)}. */
+    /** Writes the entries of a run with ordinals in {@code [from, to)}. */
     void put(long queue, Run run, int from, int to) {
         int next = from;
         if (next < to) {
-            next = fillUp(queue, run, next, to);
+            next = extendLastRun(queue, run, next, to);
         }
         while (next < to) {
-            long previousNext = next == 0 ? run.previousNext() : run.firstOffset() + next;
+            long previousEndOffset = next == 0 ? run.previousEndOffset() : run.firstOffset() + next;
             value.clear().position(CheckedValue.HEADER_LENGTH);
-            value.putLong(previousNext);
+            value.putLong(previousEndOffset);
             int end = Math.min(to, next + ENTRIES_MAX);
             putValue(queue, run.firstOffset() + next, run, next, end);
             next = end;
         }
     }
 
-    /** Adds to the run that ends where this one goes on; returns the ordinal that comes next. */
-    private int fillUp(long queue, Run run, int from, int to) {
+    /**
+     * Extends the stored run that ends at the first new offset, if there is one with room. Returns
+     * the next ordinal to write.
+     */
+    private int extendLastRun(long queue, Run run, int from, int to) {
         long offset = run.firstOffset() + from;
         ByteBuffer key = SegmentKeys.run(txn.newKey(), queue, offset);
         if (!txn.floor(key, SegmentKeys.QUEUE_PREFIX_LENGTH)) {

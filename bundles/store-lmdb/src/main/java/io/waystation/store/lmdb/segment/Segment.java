@@ -28,9 +28,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A range of the log in an LMDB environment of its own. Open for writing until it is {@linkplain
- * #seal sealed}, then opened for reading when that is asked for. Reading is for any thread;
- * writing, sealing and deleting for one at a time.
+ * A range of the log, stored in its own LMDB environment. It is open for writing until it is
+ * {@linkplain #seal sealed}, and afterwards is opened read-only on demand. Any thread may read;
+ * only one thread at a time may write, seal or delete.
  */
 public final class Segment {
     private static final Logger log = LoggerFactory.getLogger(Segment.class);
@@ -38,16 +38,19 @@ public final class Segment {
     /** The file that marks a segment as immutable. */
     public static final String SEALED_FILE = "sealed";
 
-    /** A few milliseconds of a device that is told that they are free. */
-    private static final long PIECE_BYTES = 16 << 20;
+    /**
+     * The number of bytes freed by each truncation step. A device discards this much in a few
+     * milliseconds.
+     */
+    private static final long SHRINK_STEP_BYTES = 16 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final long mapBytes;
     private final PageGuard guard;
     private volatile SegmentRow row;
     private volatile @Nullable Environment environment;
 
-    /** Retired, and perhaps still read. */
+    /** The retired environments, which may still have readers. */
     private final List<Environment> retired = new ArrayList<>();
 
     private volatile boolean isSealed;
@@ -55,11 +58,11 @@ public final class Segment {
     private volatile boolean isUnsealable;
 
     Segment(Path segments, SegmentRow row, long mapBytes, StoreHealth health) {
-        this.folder = segments.resolve(name(row.basePosition()));
+        this.directory = segments.resolve(name(row.basePosition()));
         this.row = row;
         this.mapBytes = mapBytes;
-        this.guard = new PageGuard(folder, health, false);
-        this.isSealed = Files.exists(folder.resolve(SEALED_FILE));
+        this.guard = new PageGuard(directory, health, false);
+        this.isSealed = Files.exists(directory.resolve(SEALED_FILE));
     }
 
     static String name(long basePosition) {
@@ -78,13 +81,13 @@ public final class Segment {
         return isSealed;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
-    /** Returns its data file. */
+    /** Returns the path of this segment's data file. */
     public Path file() {
-        return folder.resolve(Environment.DATA_FILE);
+        return directory.resolve(Environment.DATA_FILE);
     }
 
     PageGuard guard() {
@@ -92,8 +95,8 @@ public final class Segment {
     }
 
     /** Records that this segment is damaged, and returns the error. */
-    public StoreDamagedException damaged(String what) {
-        return guard.damaged(what);
+    public StoreDamagedException damaged(String problem) {
+        return guard.damaged(problem);
     }
 
     void isolateMissing() {
@@ -101,21 +104,23 @@ public final class Segment {
         var unused = damaged("the file is missing or empty");
     }
 
-    /** Whether damage forbids writing. Such a segment stays unsealed until it is dropped. */
+    /**
+     * Returns whether damage prevents writing. Such a segment stays unsealed until it is dropped.
+     */
     boolean isIsolated() {
         return isUnsealable || guard.hasInvalidPages();
     }
 
-    /** Returns the size of its data file; 0 if there is none. */
+    /** Returns the size of the data file, or 0 if there is none. */
     public long bytesOnDisk() {
         try {
-            return Files.size(folder.resolve(Environment.DATA_FILE));
-        } catch (IOException goneOrNotYetThere) {
+            return Files.size(directory.resolve(Environment.DATA_FILE));
+        } catch (IOException absent) {
             return 0;
         }
     }
 
-    /** What it holds now; null when it was dropped. */
+    /** Returns a view of the segment's current content, or null if the segment has been dropped. */
     public @Nullable SegmentView read() {
         Environment current = environment;
         ReadView view = current == null ? null : current.tryRead();
@@ -146,9 +151,9 @@ public final class Segment {
     }
 
     /**
-     * Opens it for writing.
+     * Opens this segment for writing.
      *
-     * @return its description; null when it holds none because it was being made
+     * @return its metadata, or null if its first commit has not happened
      */
     synchronized @Nullable SegmentMeta openForWriting() {
         Environment opened = Environment.openForWriting(guard, mapBytes);
@@ -175,16 +180,23 @@ public final class Segment {
         return current.write();
     }
 
-    /** Its first record is known now. */
-    void describe(SegmentMeta meta) {
+    /**
+     * Updates the segment's list entry from its metadata, which has the first record's time after
+     * the first write.
+     */
+    void updateRow(SegmentMeta meta) {
         row = new SegmentRow(meta.basePosition(), meta.firstIndex(), meta.firstTimeMs());
     }
 
-    /** Merges its runs of keys, makes their filter, and ends writing. */
+    /**
+     * Makes this segment immutable: merges its key runs, builds their Bloom filter and closes it
+     * for writing.
+     */
     void seal() {
         try {
-            // The merge walks pages that may have been on the disk for a long time.
-            complete(guard.scrub());
+            // Check the pages first, because the merge reads pages that may have been corrupted on
+            // disk since they were written.
+            runToCompletion(guard.scrub());
             mergeKeys();
             markSealed();
         } catch (StoreDamagedException damaged) {
@@ -193,7 +205,7 @@ public final class Segment {
         }
     }
 
-    private static void complete(StoreScrub pass) {
+    private static void runToCompletion(StoreScrub pass) {
         long bytes = 0;
         while (bytes != StoreScrub.DONE) {
             bytes = pass.step();
@@ -215,11 +227,11 @@ public final class Segment {
 
     private void markSealed() {
         BlockChecksums checksums = new BlockChecksums(this);
-        complete(checksums);
+        runToCompletion(checksums);
         try {
             checksums.save();
-            Files.write(folder.resolve(SEALED_FILE), new byte[0]);
-            Folders.force(folder);
+            Files.write(directory.resolve(SEALED_FILE), new byte[0]);
+            Folders.fsync(directory);
         } catch (IOException failed) {
             throw new WaystationException(
                     Category.RETRY, "Cannot mark segment " + this + " as sealed", failed);
@@ -237,7 +249,7 @@ public final class Segment {
         }
     }
 
-    /** Ends reading: views that are open stay valid. */
+    /** Closes this segment to new readers. Open views remain valid. */
     synchronized void close() {
         isClosed = true;
         guard.close();
@@ -245,17 +257,17 @@ public final class Segment {
     }
 
     /**
-     * Gives the bytes of its file back before the file is deleted, a piece at a time: a device that
-     * is told of all of them at once does nothing else meanwhile, and acknowledgements wait. Not of
-     * a file that is still read, or that a copy shares.
+     * Truncates the data file in steps before it is deleted. Discarding all blocks at once would
+     * stall the device and delay acknowledgements. Does nothing if the file is still mapped or is
+     * hard-linked by a snapshot.
      */
     void shrink() {
-        Path file = folder.resolve(Environment.DATA_FILE);
+        Path file = directory.resolve(Environment.DATA_FILE);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             boolean isShared = !Files.getAttribute(file, "unix:nlink").equals(1);
             long bytes = isShared || isMapped() ? 0 : channel.size();
-            while (bytes > PIECE_BYTES) {
-                bytes -= PIECE_BYTES;
+            while (bytes > SHRINK_STEP_BYTES) {
+                bytes -= SHRINK_STEP_BYTES;
                 channel.truncate(bytes).force(true);
             }
         } catch (IOException failed) {
@@ -267,32 +279,35 @@ public final class Segment {
         return environment != null || retired.stream().anyMatch(Environment::isMapped);
     }
 
-    /** Writes a copy as of one moment into a folder of segments. Not while it is being sealed. */
+    /**
+     * Writes a point-in-time copy into a directory of segments. Must not be called while this
+     * segment is being sealed.
+     */
     void copyTo(Path segments) throws IOException {
         Path target = Files.createDirectory(segments.resolve(name(basePosition())));
         Path file = target.resolve(Environment.DATA_FILE);
         Environment current = environment;
         if (isSealed) {
-            Files.createLink(file, folder.resolve(Environment.DATA_FILE));
-            Path checksums = folder.resolve(BlockChecksums.FILE);
+            Files.createLink(file, directory.resolve(Environment.DATA_FILE));
+            Path checksums = directory.resolve(BlockChecksums.FILE);
             if (Files.exists(checksums)) {
                 Files.createLink(target.resolve(BlockChecksums.FILE), checksums);
             }
             Files.write(target.resolve(SEALED_FILE), new byte[0]);
         } else if (current != null) {
             current.copyTo(target);
-            Folders.force(file);
+            Folders.fsync(file);
         }
-        Folders.force(target);
+        Folders.fsync(target);
     }
 
-    /** A buffer for {@link ChunkWriter}. */
+    /** Allocates a staging buffer for {@link ChunkWriter}. */
     static ByteBuffer newStaging() {
         return ByteBuffer.allocateDirect(ChunkWriter.CHUNK_BYTES);
     }
 
     @Override
     public String toString() {
-        return folder.toString();
+        return directory.toString();
     }
 }

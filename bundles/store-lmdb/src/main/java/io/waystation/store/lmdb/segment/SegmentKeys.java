@@ -3,16 +3,16 @@ package io.waystation.store.lmdb.segment;
 import java.nio.ByteBuffer;
 
 /**
- * The keys of a segment's environment: a tag, then big-endian numbers. Chunks come last, so that
- * they can be appended.
+ * Encodes the keys of a segment's environment: a tag byte followed by big-endian numbers. Chunks
+ * have the highest tag, so that they can be written in LMDB's append mode.
  */
 final class SegmentKeys {
     static final int TAG_LENGTH = 1;
 
-    /** Tag and the queue. */
+    /** The length of the tag and the queue number. */
     static final int QUEUE_PREFIX_LENGTH = TAG_LENGTH + Long.BYTES;
 
-    /** Tag and the run. */
+    /** The length of the tag and the number of a key run. */
     static final int KEYS_PREFIX_LENGTH = TAG_LENGTH + Integer.BYTES;
 
     private static final byte META = 1;
@@ -23,7 +23,7 @@ final class SegmentKeys {
     private static final byte TIME = 6;
     private static final byte CHUNK = 9;
 
-    /** The values of all lower tags start with a checksum. */
+    /** The first tag whose values have no checksum. The values of all lower tags start with one. */
     static final int FIRST_UNCHECKED_TAG = TIME;
 
     private SegmentKeys() {}
@@ -32,7 +32,7 @@ final class SegmentKeys {
         return key.put(META).flip();
     }
 
-    /** Of the table of frames that starts with an index. */
+    /** Encodes the key of the frame table that starts at an index. */
     static ByteBuffer frames(ByteBuffer key, long firstIndex) {
         return key.put(FRAMES).putLong(firstIndex).flip();
     }
@@ -41,7 +41,7 @@ final class SegmentKeys {
         return key.put(QUEUE).putLong(queue).putLong(firstOffset).flip();
     }
 
-    /** Of the block of a sorted run of keys that starts with a hash and position. */
+    /** Encodes the key of the block of a key run that starts with the given hash and position. */
     static ByteBuffer keys(ByteBuffer key, int run, int firstHash, long firstPosition) {
         return key.put(KEYS).putInt(run).putInt(firstHash).putLong(firstPosition).flip();
     }
@@ -58,13 +58,13 @@ final class SegmentKeys {
         return key.put(CHUNK).putLong(position).flip();
     }
 
-    /** The number behind the tag. */
-    static long number(ByteBuffer key) {
+    /** Returns the first 64-bit number after a key's tag. */
+    static long firstNumber(ByteBuffer key) {
         return key.getLong(TAG_LENGTH);
     }
 
-    /** The number behind the first one. */
-    static long second(ByteBuffer key) {
+    /** Returns the second 64-bit number after a key's tag. */
+    static long secondNumber(ByteBuffer key) {
         return key.getLong(TAG_LENGTH + Long.BYTES);
     }
 }

@@ -14,19 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a segment says of itself.
+ * The metadata that a segment stores about itself.
  *
- * @param basePosition where its first record starts
- * @param firstIndex of its first frame
- * @param lastIndex of its last frame; {@code firstIndex - 1} when it has none
- * @param endPosition behind its last record
- * @param lastTerm of its last frame
- * @param firstTimeMs store time of its first record
- * @param lastTimeMs store time of its last record
- * @param lastMark position that the time index last noted, or -1
- * @param keyRuns sorted runs of keys, oldest first
- * @param filterPages of the filter over its keys; 0 before it is sealed
- * @param isSealed whether it will never be written again
+ * @param basePosition the position of the first record
+ * @param firstIndex the index of the first frame
+ * @param lastIndex the index of the last frame; {@code firstIndex - 1} if there is none
+ * @param endPosition the position after the last record
+ * @param lastTerm the term of the last frame
+ * @param firstTimeMs the store time of the first record
+ * @param lastTimeMs the store time of the last record
+ * @param lastMark the position of the last mark in the time index, or -1
+ * @param keyRuns the sorted runs of the key index, oldest first
+ * @param filterPages the number of pages of the Bloom filter; 0 until the segment is sealed
+ * @param isSealed whether the segment is immutable
  */
 record SegmentMeta(
         long basePosition,
@@ -45,8 +45,10 @@ record SegmentMeta(
             CheckedValue.HEADER_LENGTH + 8 + 8 * Long.BYTES + 2 * Integer.BYTES;
 
     /**
-     * @param number names its keys in LMDB
-     * @param entries how many keys it has
+     * A sorted run of the key index.
+     *
+     * @param number the run's id, which prefixes the LMDB keys of its blocks
+     * @param entries the number of entries in the run
      */
     record KeyRun(int number, int entries) {}
 
@@ -66,9 +68,10 @@ record SegmentMeta(
     }
 
     /**
-     * The segment's own word; null when it holds none, because it was being made.
+     * Reads a segment's metadata, or returns null if the segment's first commit has not happened.
      *
-     * @throws WaystationException ({@code FATAL}) when it is damaged or of a newer version
+     * @throws WaystationException if the metadata is damaged, or ({@code FATAL}) has an unsupported
+     *     version
      */
     static @Nullable SegmentMeta read(View view, Object where) {
         ByteBuffer key = SegmentKeys.meta(view.newKey());

@@ -6,13 +6,13 @@ import io.waystation.store.lmdb.index.QueueRun;
 import java.util.List;
 
 /**
- * What one flush adds to the log in LMDB.
+ * The data that one flush adds to a segment.
  *
- * @param firstIndex of its frames
- * @param lastIndex of its frames
- * @param endPosition behind its last record
- * @param runs of messages, those of one queue in order
- * @param keys of messages
+ * @param firstIndex the index of the first frame
+ * @param lastIndex the index of the last frame
+ * @param endPosition the position after the last record
+ * @param runs the queue index entries; the runs of each queue are in offset order
+ * @param keys the key index entries
  */
 public record SegmentPart(
         long firstIndex, long lastIndex, long endPosition, List<QueueRun> runs, KeyList keys) {}

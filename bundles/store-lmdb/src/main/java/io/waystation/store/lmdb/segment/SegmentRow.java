@@ -1,10 +1,11 @@
 package io.waystation.store.lmdb.segment;
 
 /**
- * A segment in the list of segments, which the state environment keeps.
+ * An entry in the segment list, which is stored in the state environment.
  *
- * @param basePosition where its first record starts; also its folder's name
- * @param firstIndex of its first frame
- * @param firstTimeMs store time of its first record
+ * @param basePosition the position of the segment's first record, which is also its directory's
+ *     name
+ * @param firstIndex the index of the segment's first frame
+ * @param firstTimeMs the store time of the segment's first record
  */
 public record SegmentRow(long basePosition, long firstIndex, long firstTimeMs) {}

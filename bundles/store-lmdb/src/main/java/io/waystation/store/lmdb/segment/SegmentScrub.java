@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 
 /**
- * Verifies a segment, unless retention drops it first: its pages and blocks with plain reads, and
- * only then its indexes and records through LMDB. Not thread-safe.
+ * Verifies a segment, unless retention drops it first. It checks the pages and blocks with ordinary
+ * file I/O before it reads the indexes and records through LMDB. Not thread-safe.
  */
 public final class SegmentScrub implements StoreScrub {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentScrub.class);
@@ -65,7 +65,9 @@ public final class SegmentScrub implements StoreScrub {
         return blocks == null ? DONE : blocks.step();
     }
 
-    /** A segment of an earlier release gets its checksums once its content has been verified. */
+    /**
+     * Saves the checksums of a verified segment that has none because an earlier release sealed it.
+     */
     private void save(BlockChecksums checksums) {
         try {
             checksums.save();

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * What a segment holds as of one moment. What it hands out is LMDB's memory, valid until it is
- * closed. For one thread at a time.
+ * A point-in-time view of a segment. The chunks that it returns refer to LMDB's memory and are
+ * valid until the view is closed. Only one thread at a time may use it.
  */
 public final class SegmentView implements AutoCloseable {
     private final Segment segment;
@@ -40,7 +40,7 @@ public final class SegmentView implements AutoCloseable {
         return SegmentMeta.read(view, segment);
     }
 
-    /** The chunk that covers a position, or null. */
+    /** Returns the chunk that contains a position, or null if there is none. */
     public @Nullable Chunk chunkAt(long position) {
         ByteBuffer key = SegmentKeys.chunk(view.newKey(), position);
         if (!view.floor(key, SegmentKeys.TAG_LENGTH)) {
@@ -50,7 +50,10 @@ public final class SegmentView implements AutoCloseable {
         return position < chunk.endPosition() ? chunk : null;
     }
 
-    /** The chunk that covers a position or is the first one behind it, or null. */
+    /**
+     * Returns the chunk that contains a position, otherwise the first chunk after it, or null if
+     * there is neither.
+     */
     public @Nullable Chunk chunkFrom(long position) {
         Chunk chunk = chunkAt(position);
         if (chunk != null) {
@@ -61,29 +64,35 @@ public final class SegmentView implements AutoCloseable {
     }
 
     private Chunk chunk() {
-        return new Chunk(SegmentKeys.number(view.key()), view.value().slice());
+        return new Chunk(SegmentKeys.firstNumber(view.key()), view.value().slice());
     }
 
-    /** The last run of a queue that starts at or before an offset, or null. */
+    /**
+     * Returns the last run of a queue that starts at or before an offset, or null if there is none.
+     */
     public @Nullable StoredRun runAt(long queue, long offset) {
         ByteBuffer key = SegmentKeys.run(view.newKey(), queue, offset);
         return view.floor(key, SegmentKeys.QUEUE_PREFIX_LENGTH) ? StoredRun.of(view) : null;
     }
 
-    /** The first run of a queue that starts at or behind an offset, or null. */
+    /**
+     * Returns the first run of a queue that starts at or after an offset, or null if there is none.
+     */
     public @Nullable StoredRun runFrom(long queue, long offset) {
         ByteBuffer key = SegmentKeys.run(view.newKey(), queue, offset);
         return view.ceiling(key, SegmentKeys.QUEUE_PREFIX_LENGTH) ? StoredRun.of(view) : null;
     }
 
-    /** The first offset of a queue whose message stands at or behind a position, or -1. */
+    /**
+     * Returns the offset of a queue's first message at or after a position, or -1 if there is none.
+     */
     public long offsetFrom(long queue, long position) {
         StoredRun run = runFrom(queue, 0);
         StoredRun last = runAt(queue, Long.MAX_VALUE);
         if (run == null || last == null || last.position(last.count() - 1) < position) {
             return -1;
         }
-        // Halves the offsets until the run is left that holds the position.
+        // Binary-search the offsets for the last run that starts at or before the position.
         long low = run.firstOffset();
         long high = last.firstOffset();
         while (low < high) {
@@ -102,21 +111,21 @@ public final class SegmentView implements AutoCloseable {
         return found == null ? -1 : found.firstOffset() + found.ordinalFrom(position);
     }
 
-    /** The position noted last in the time index for a time before this one, or -1. */
+    /** Returns the position of the last time mark before the given time, or -1 if there is none. */
     public long markBefore(long timeMs) {
         ByteBuffer key = SegmentKeys.time(view.newKey(), timeMs, 0);
-        return view.floor(key, SegmentKeys.TAG_LENGTH) ? SegmentKeys.second(view.key()) : -1;
+        return view.floor(key, SegmentKeys.TAG_LENGTH) ? SegmentKeys.secondNumber(view.key()) : -1;
     }
 
     /**
-     * Hands over the positions of keys with a hash within {@code [from, to)}, the last first.
+     * Visits the positions of a key hash within {@code [from, to)}, newest first.
      *
-     * @param keyHash as {@link io.waystation.store.lmdb.index.KeyList#shortened} makes it
-     * @return false when the visitor ended the walk
+     * @param keyHash the hash as returned by {@link io.waystation.store.lmdb.index.KeyList#fold}
+     * @return false if the visitor stopped the iteration
      */
     public boolean walkKeys(int keyHash, long from, long to, LongPredicate visitor) {
         SegmentMeta meta = meta();
-        if (meta == null || !KeyFilter.mayHold(view, meta.filterPages(), keyHash)) {
+        if (meta == null || !KeyFilter.mightContain(view, meta.filterPages(), keyHash)) {
             return true;
         }
         List<KeyRun> runs = meta.keyRuns();
@@ -128,7 +137,7 @@ public final class SegmentView implements AutoCloseable {
         return true;
     }
 
-    /** The index of the frame whose record covers a position, or -1. */
+    /** Returns the index of the frame whose record contains a position, or -1 if there is none. */
     public long indexOf(long position) {
         SegmentMeta meta = meta();
         if (meta == null || position >= meta.endPosition() || position < meta.basePosition()) {
@@ -136,7 +145,7 @@ public final class SegmentView implements AutoCloseable {
         }
         long low = meta.firstIndex();
         long high = meta.lastIndex();
-        // The last table whose records start at or before the position.
+        // Binary-search for the last frame table whose records start at or before the position.
         while (low < high) {
             long middle = low + (high - low + 1) / 2;
             FrameTable table = FrameTable.at(view, middle);
@@ -153,7 +162,7 @@ public final class SegmentView implements AutoCloseable {
         return table == null ? -1 : table.indexOf(position);
     }
 
-    /** A copy of a frame, or null when the segment does not hold it. */
+    /** Returns a copy of a frame, or null if the segment does not contain it. */
     public @Nullable LogFrame frame(long index) {
         FrameTable table = FrameTable.at(view, index);
         if (table == null || index >= table.firstIndex() + table.count()) {
@@ -188,8 +197,8 @@ public final class SegmentView implements AutoCloseable {
         return chunk.bytes().slice((int) (position - chunk.position()), table.length(ordinal));
     }
 
-    private WaystationException damaged(String what) {
-        return view.damaged(what);
+    private WaystationException damaged(String problem) {
+        return view.damaged(problem);
     }
 
     @Override
@@ -200,8 +209,8 @@ public final class SegmentView implements AutoCloseable {
     /**
      * A contiguous range of the log.
      *
-     * @param position where it starts
-     * @param bytes its records; LMDB's memory
+     * @param position the position at which the range starts
+     * @param bytes the records, in LMDB's memory
      */
     public record Chunk(long position, ByteBuffer bytes) {
         public long endPosition() {

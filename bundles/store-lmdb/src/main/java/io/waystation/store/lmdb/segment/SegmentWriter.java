@@ -8,16 +8,16 @@ import io.waystation.store.lmdb.segment.SegmentMeta.KeyRun;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Adds a flush to a segment: frames, the index of its queues, its keys. */
+/** Writes one flush to a segment: its frames, queue index entries and key index entries. */
 final class SegmentWriter {
 
     private SegmentWriter() {}
 
     /**
-     * Adds what the segment does not hold yet: after a crash it may be ahead of what is flushed
-     * again.
+     * Writes the part of a flush that the segment does not contain yet. After a crash, the segment
+     * may be ahead of the frames that are flushed again.
      *
-     * @return the segment's description, written with the rest
+     * @return the segment's new metadata, which is written in the same transaction
      */
     static SegmentMeta write(
             WriteTxn txn,

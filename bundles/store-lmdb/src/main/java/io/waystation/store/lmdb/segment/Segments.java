@@ -23,29 +23,37 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * The segments of a store, oldest first; the last one is written to. Writing, dropping and
- * resetting are for one thread at a time; reading is for any.
+ * The segments of a store, oldest first, of which the last is being written. Only one thread at a
+ * time may write, drop or reset; any thread may read.
  */
 public final class Segments {
     private static final Logger log = LoggerFactory.getLogger(Segments.class);
 
-    /** Room for what stands beside the records, and for one flush over the mark. */
+    /**
+     * The ratio of a segment's map size to its log size. With {@code MAP_EXTRA_BYTES}, it leaves
+     * room for the indexes and for one flush beyond the size limit.
+     */
     private static final long MAP_FACTOR = 4;
 
     private static final long MAP_EXTRA_BYTES = 4L << 30;
 
-    /** A file that a crash left without a header has at most LMDB's two largest pages. */
+    /**
+     * The maximum size of a file whose creation a crash interrupted: two LMDB pages of the largest
+     * size.
+     */
     private static final long UNFINISHED_BYTES_MAX = 64 << 10;
 
-    private final Path folder;
+    private final Path directory;
     private final StoreHealth health;
     private final long segmentBytes;
     private final ByteBuffer staging = Segment.newStaging();
 
-    /** In order; replaced, never changed. */
+    /** The segments, oldest first. The array is copy-on-write. */
     private volatile Segment[] all = new Segment[0];
 
-    /** Those whose files are there: also what was taken out, until it is deleted. */
+    /**
+     * All segments whose files exist, including dropped segments that have not been deleted yet.
+     */
     private final List<Segment> undeleted = new CopyOnWriteArrayList<>();
 
     private volatile StoredEnd end;
@@ -54,29 +62,29 @@ public final class Segments {
     private long sealedBytes;
 
     /**
-     * Opens what a folder holds.
+     * Opens the segments in a directory.
      *
-     * @param segmentBytes of the log, at which the next segment is begun
-     * @param rows the segments that the state environment knows; later ones can exist
-     * @param start where the log begins when there is no segment
+     * @param segmentBytes the amount of log data after which a new segment is started
+     * @param rows the segments listed in the state environment; later segments may also exist
+     * @param start the position at which the log starts if there is no segment
      */
     public Segments(
-            Path folder,
+            Path directory,
             long segmentBytes,
             List<SegmentRow> rows,
             StoredEnd start,
             StoreHealth health) {
         this.health = health;
-        this.folder = folder;
+        this.directory = directory;
         this.segmentBytes = segmentBytes;
         this.end = start;
-        Folders.make(folder);
+        Folders.make(directory);
         List<Segment> found = new ArrayList<>();
         for (SegmentRow row : rows) {
             found.add(segment(row));
         }
-        adoptLater(found);
-        deleteOthers(found);
+        adoptUnlisted(found);
+        deleteUnlisted(found);
         all = found.toArray(new Segment[0]);
         undeleted.addAll(found);
         try {
@@ -101,7 +109,10 @@ public final class Segments {
         }
     }
 
-    /** One that the state knows of: it was durable before. */
+    /**
+     * Opens a segment whose first commit is known to be durable, so that a missing file or missing
+     * metadata is damage.
+     */
     private static SegmentMeta openForWriting(Segment segment) {
         if (segment.bytesOnDisk() == 0) {
             throw segment.damaged("the file is missing or empty");
@@ -129,19 +140,22 @@ public final class Segments {
     }
 
     private Segment segment(SegmentRow row, StoreHealth owner) {
-        return new Segment(folder, row, MAP_FACTOR * segmentBytes + MAP_EXTRA_BYTES, owner);
+        return new Segment(directory, row, MAP_FACTOR * segmentBytes + MAP_EXTRA_BYTES, owner);
     }
 
-    /** A crash may have come between the first commit of a segment and that of the state. */
-    private void adoptLater(List<Segment> found) {
-        long known = found.isEmpty() ? -1 : found.getLast().basePosition();
-        for (Path path : Folders.list(folder)) {
+    /**
+     * Adds the segments that the state does not list because a crash came between their first
+     * commit and the state's.
+     */
+    private void adoptUnlisted(List<Segment> found) {
+        long lastListedBase = found.isEmpty() ? -1 : found.getLast().basePosition();
+        for (Path path : Folders.list(directory)) {
             long base = basePosition(path);
-            if (base <= known) {
+            if (base <= lastListedBase) {
                 continue;
             }
             SegmentMeta meta = tryOpen(segment(new SegmentRow(base, 0, 0), StoreHealth.ofCopy()));
-            if (meta == null && basePosition(Folders.list(folder).getLast()) > base) {
+            if (meta == null && basePosition(Folders.list(directory).getLast()) > base) {
                 throw health.damaged("Segment " + path + " is empty, but later segments exist");
             } else if (meta == null) {
                 log.info("Removing {}: it was being created when the node stopped", path);
@@ -154,7 +168,7 @@ public final class Segments {
                                         meta.firstIndex(),
                                         meta.firstTimeMs()));
                 found.add(adopted);
-                forceNames(adopted);
+                fsyncDirectories(adopted);
             }
         }
     }
@@ -175,20 +189,26 @@ public final class Segments {
         }
     }
 
-    /** A crash may have come between forgetting a segment and deleting it. */
-    private void deleteOthers(List<Segment> found) {
-        for (Path path : Folders.list(folder)) {
-            if (found.stream().noneMatch(segment -> segment.folder().equals(path))) {
+    /**
+     * Deletes unlisted segments, which remain if a crash came between dropping a segment and
+     * deleting it.
+     */
+    private void deleteUnlisted(List<Segment> found) {
+        for (Path path : Folders.list(directory)) {
+            if (found.stream().noneMatch(segment -> segment.directory().equals(path))) {
                 Folders.delete(path);
             }
         }
     }
 
-    /** Where the segment in a folder begins; -1 when it is none. */
+    /**
+     * Parses a segment's base position from its directory name, or returns -1 if the name is not a
+     * segment's.
+     */
     static long basePosition(Path path) {
         try {
             return Long.parseLong(path.getFileName().toString(), 16);
-        } catch (NumberFormatException notOurs) {
+        } catch (NumberFormatException notASegment) {
             return -1;
         }
     }
@@ -196,7 +216,8 @@ public final class Segments {
     private void openLast(Segment last) {
         SegmentMeta meta = last.isSealed() ? metaOf(last) : openForWriting(last);
         if (meta.endPosition() == meta.basePosition()) {
-            // Its successor would have the same name, so it must remain writable.
+            // The successor of an empty segment would have the same name, so the segment must
+            // remain writable.
             last.guard().requireIntact();
         }
         if (!meta.isSealed()) {
@@ -212,17 +233,17 @@ public final class Segments {
         }
     }
 
-    /** Where the log ends in the segments. */
+    /** Returns the end of the log in the segments. */
     public StoredEnd end() {
         return end;
     }
 
-    /** All segments, oldest first; not to be changed. */
+    /** Returns all segments, oldest first. The caller must not modify the array. */
     public Segment[] all() {
         return all;
     }
 
-    /** The segment that holds a position, if any does. */
+    /** Returns the last segment that starts at or before a position, or null if there is none. */
     public @Nullable Segment at(long position) {
         Segment[] segments = all;
         for (int i = segments.length - 1; i >= 0; i--) {
@@ -233,7 +254,9 @@ public final class Segments {
         return null;
     }
 
-    /** The segment that holds a frame, if any does. */
+    /**
+     * Returns the last segment that starts at or before a frame index, or null if there is none.
+     */
     public @Nullable Segment atIndex(long index) {
         Segment[] segments = all;
         for (int i = segments.length - 1; i >= 0; i--) {
@@ -245,9 +268,9 @@ public final class Segments {
     }
 
     /**
-     * Adds a flush, durably, as one step. What was added before is left out.
+     * Writes a flush atomically and durably, skipping any frames that are already stored.
      *
-     * @throws LmdbException when it cannot be written; the same call may succeed later
+     * @throws LmdbException if the write fails; a retry may succeed
      */
     public void write(SegmentPart part, FrameSource frames) {
         if (part.lastIndex() <= end.index()) {
@@ -260,7 +283,7 @@ public final class Segments {
             roll();
         }
         if (active == null) {
-            begin();
+            startSegment();
         }
         Segment segment = active;
         SegmentMeta before = activeMeta;
@@ -272,22 +295,25 @@ public final class Segments {
             after = SegmentWriter.write(txn, before, part, frames, staging);
             txn.commit();
         }
-        segment.describe(after);
+        segment.updateRow(after);
         activeMeta = after;
         if (before.lastIndex() < before.firstIndex()) {
-            forceNames(segment);
+            fsyncDirectories(segment);
             add(segment);
         }
         end = new StoredEnd(after.lastIndex(), after.endPosition(), after.lastTerm());
     }
 
-    /** The state must not know of a segment that a power cut could still take away. */
-    private void forceNames(Segment segment) {
-        Folders.force(segment.folder());
-        Folders.force(folder);
+    /**
+     * Fsyncs a segment's directory and its parent, so that the state never lists a segment that a
+     * power failure could remove.
+     */
+    private void fsyncDirectories(Segment segment) {
+        Folders.fsync(segment.directory());
+        Folders.fsync(directory);
     }
 
-    /** Opens the last segment again, after LMDB has refused to write to it. */
+    /** Reopens the active segment after an LMDB error has made it unwritable. */
     public void reopen() {
         Segment segment = active;
         if (segment != null) {
@@ -303,8 +329,11 @@ public final class Segments {
         activeMeta = null;
     }
 
-    /** Not listed before its first commit; kept open when that fails, to be tried again. */
-    private void begin() {
+    /**
+     * Creates the next active segment. It is listed only after its first commit, and stays open for
+     * a retry if that commit fails.
+     */
+    private void startSegment() {
         StoredEnd last = end;
         SegmentMeta meta = SegmentMeta.empty(last.position(), last.index() + 1, last.term());
         Segment segment =
@@ -312,7 +341,7 @@ public final class Segments {
         try {
             segment.openForWriting();
         } catch (RuntimeException failed) {
-            // Half of a file would not be taken for one the next time.
+            // Delete the partly created file, because the retry could not open it.
             delete(segment);
             throw failed;
         }
@@ -328,7 +357,7 @@ public final class Segments {
         all = after;
     }
 
-    /** The segments that nobody writes any more but that are not sealed yet. */
+    /** Returns the segments that are no longer written but not yet sealed, except damaged ones. */
     public List<Segment> unsealed() {
         Segment[] segments = all;
         Segment writing = active;
@@ -337,15 +366,15 @@ public final class Segments {
                 .toList();
     }
 
-    /** Seals a segment of {@link #unsealed}. */
+    /** Seals one of the segments returned by {@link #unsealed}. */
     public void seal(Segment segment) {
         segment.seal();
     }
 
     /**
-     * Takes out the segments that lie wholly before a position, except the last one.
+     * Removes from the list the segments that end at or before a position, except the last segment.
      *
-     * @param dropped called for each; its files are still there
+     * @param dropped called for each removed segment, whose files still exist
      */
     public void dropBefore(long position, Consumer<Segment> dropped) {
         Segment[] before = all;
@@ -362,22 +391,25 @@ public final class Segments {
         }
     }
 
-    /** As {@link #delete}, so slowly that the device has time for others. */
+    /**
+     * Deletes a segment like {@link #delete}, but truncates it in steps first so that other I/O is
+     * not stalled.
+     */
     public void deleteSlowly(Segment segment) {
         segment.close();
         segment.shrink();
         delete(segment);
     }
 
-    /** Closes a segment that was taken out, and deletes its files. */
+    /** Closes a dropped segment and deletes its files. */
     public void delete(Segment segment) {
         segment.close();
         undeleted.remove(segment);
-        Folders.delete(segment.folder());
-        Folders.force(folder);
+        Folders.delete(segment.directory());
+        Folders.fsync(directory);
     }
 
-    /** Forgets everything; the log goes on from here. */
+    /** Deletes all segments. The log continues from the given end. */
     public void reset(StoredEnd next) {
         Segment[] before = all;
         all = new Segment[0];
@@ -391,25 +423,29 @@ public final class Segments {
     }
 
     /**
-     * Copies all segments, as of one moment each, into a new folder. Not while one is deleted: so a
-     * copy holds what was there when deleting was held off, and what came later.
+     * Writes a point-in-time copy of each segment into a new directory. The caller must suspend
+     * deletions, so that the copy includes every segment that existed when they were suspended, as
+     * well as later ones.
      */
     public void copyTo(Path target) throws IOException {
         Files.createDirectory(target);
         for (Segment segment : undeleted) {
             segment.copyTo(target);
         }
-        Folders.force(target);
+        Folders.fsync(target);
     }
 
-    /** The start of the oldest segment that can stay when all may take so many bytes. */
+    /**
+     * Returns the base position of the oldest segment that can be kept within a total size limit.
+     * The last segment is always kept.
+     */
     public long positionKeeping(long bytesMax) {
         Segment[] segments = all;
         long position = segments.length == 0 ? 0 : segments[segments.length - 1].basePosition();
-        long left = bytesMax;
+        long remainingBytes = bytesMax;
         for (int i = segments.length - 1; i >= 0; i--) {
-            left -= segments[i].bytesOnDisk();
-            if (left < 0) {
+            remainingBytes -= segments[i].bytesOnDisk();
+            if (remainingBytes < 0) {
                 break;
             }
             position = segments[i].basePosition();

@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb.segment;
 
 /**
- * Where the log ends in LMDB.
+ * The end of the log in LMDB.
  *
- * @param index of the last frame
- * @param position behind the last record
- * @param term of the last frame
+ * @param index the index of the last frame
+ * @param position the position after the last record
+ * @param term the term of the last frame
  */
 public record StoredEnd(long index, long position, long term) {}

@@ -7,7 +7,7 @@ import io.waystation.store.lmdb.index.Run;
 
 import java.nio.ByteBuffer;
 
-/** A copy of a run of messages that LMDB holds. */
+/** An on-heap copy of a run of queue index entries from LMDB. */
 public final class StoredRun implements Run {
     private final long firstOffset;
     private final ByteBuffer value;
@@ -18,9 +18,9 @@ public final class StoredRun implements Run {
     }
 
     /**
-     * The run that a view is at.
+     * Copies the run at a view's cursor.
      *
-     * @throws WaystationException ({@code ERROR}) when it is damaged
+     * @throws WaystationException ({@code ERROR}) if the run is damaged
      */
     static StoredRun of(View view) {
         ByteBuffer key = view.key();
@@ -29,10 +29,11 @@ public final class StoredRun implements Run {
                 || value.limit() <= RunWriter.HEADER_LENGTH
                 || (value.limit() - RunWriter.HEADER_LENGTH) % RunWriter.ENTRY_LENGTH != 0) {
             throw view.damaged(
-                    "the index of a queue is invalid after offset " + SegmentKeys.second(key));
+                    "the index of a queue is invalid after offset "
+                            + SegmentKeys.secondNumber(key));
         }
         ByteBuffer copy = ByteBuffer.allocate(value.limit()).put(value).flip();
-        return new StoredRun(SegmentKeys.second(key), copy);
+        return new StoredRun(SegmentKeys.secondNumber(key), copy);
     }
 
     @Override
@@ -41,7 +42,7 @@ public final class StoredRun implements Run {
     }
 
     @Override
-    public long previousNext() {
+    public long previousEndOffset() {
         return value.getLong(CheckedValue.HEADER_LENGTH);
     }
 

@@ -1,4 +1,7 @@
-/** Segments: what is in LMDB of the log, its messages and their keys. */
+/**
+ * The segments, which store the committed log in LMDB together with its indexes by queue offset,
+ * key and time.
+ */
 @NullMarked
 package io.waystation.store.lmdb.segment;
 

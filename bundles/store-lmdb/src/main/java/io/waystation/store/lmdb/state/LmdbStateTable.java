@@ -4,7 +4,7 @@ import io.waystation.spi.store.StateChanges;
 import io.waystation.spi.store.StateTable;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.ReadView;
-import io.waystation.store.lmdb.index.Progress;
+import io.waystation.store.lmdb.index.StoreProgress;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,22 +18,25 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The state: changes in memory over what LMDB holds. One lock, never held while something waits for
- * the disk, makes a frame's changes and its messages visible as one step.
+ * The state table, which overlays in-memory changes on the state in LMDB. A single lock, which is
+ * never held during disk I/O, makes a frame's state changes and messages visible atomically.
+ * Thread-safe.
  */
 public final class LmdbStateTable implements StateTable {
     private final StateEnvironment environment;
     private final Object lock = new Object();
 
-    /** Changes that LMDB does not hold yet, oldest first; the last table takes new ones. */
+    /** The changes that are not yet in LMDB, oldest first. The last table receives new changes. */
     private final List<MemTable> tables = new ArrayList<>();
 
     public LmdbStateTable(StateEnvironment environment) {
         this.environment = environment;
     }
 
-    /** The table that takes changes from now on; the one before it is constant from now on. */
-    public MemTable begin() {
+    /**
+     * Starts and returns a new table for subsequent changes. The previous table becomes immutable.
+     */
+    public MemTable startTable() {
         MemTable table = new MemTable();
         synchronized (lock) {
             tables.add(table);
@@ -41,8 +44,8 @@ public final class LmdbStateTable implements StateTable {
         return table;
     }
 
-    /** Makes changes, and lets readers see them and the frame that made them. */
-    public void apply(StateChanges changes, Progress progress, long index, long endPosition) {
+    /** Applies a frame's state changes, and atomically publishes them and the frame to readers. */
+    public void apply(StateChanges changes, StoreProgress progress, long index, long endPosition) {
         changes.forEach((key, value) -> StateKeys.check(key));
         synchronized (lock) {
             changes.visit(tables.getLast()::put);
@@ -50,15 +53,15 @@ public final class LmdbStateTable implements StateTable {
         }
     }
 
-    /** Lets go of a table that LMDB holds now. */
-    public void forget(MemTable table) {
+    /** Removes a table from memory once its changes are in LMDB. */
+    public void evict(MemTable table) {
         synchronized (lock) {
             tables.remove(table);
         }
     }
 
-    /** Lets go of all tables. */
-    public void forgetAll() {
+    /** Discards all in-memory changes. */
+    public void clear() {
         synchronized (lock) {
             tables.clear();
         }
@@ -94,7 +97,7 @@ public final class LmdbStateTable implements StateTable {
             view = environment.read();
         }
         try (view) {
-            merge(inMemory, new Stored(view, prefix, start), visitor);
+            merge(inMemory, new StoredCursor(view, prefix, start), visitor);
         }
     }
 
@@ -112,19 +115,22 @@ public final class LmdbStateTable implements StateTable {
     }
 
     private static void merge(
-            NavigableMap<byte[], byte @Nullable []> inMemory, Stored stored, Visitor visitor) {
+            NavigableMap<byte[], byte @Nullable []> inMemory,
+            StoredCursor stored,
+            Visitor visitor) {
         Iterator<Map.Entry<byte[], byte @Nullable []>> changes = inMemory.entrySet().iterator();
         Map.Entry<byte[], byte @Nullable []> change = changes.hasNext() ? changes.next() : null;
         byte[] storedKey = stored.first();
-        boolean goesOn = true;
-        while (goesOn && (change != null || storedKey != null)) {
+        boolean shouldContinue = true;
+        while (shouldContinue && (change != null || storedKey != null)) {
             int order = compare(change, storedKey);
             if (order <= 0 && change != null) {
                 byte[] value = change.getValue();
-                goesOn = value == null || visitor.visit(change.getKey().clone(), value.clone());
+                shouldContinue =
+                        value == null || visitor.visit(change.getKey().clone(), value.clone());
                 change = changes.hasNext() ? changes.next() : null;
             } else if (storedKey != null) {
-                goesOn = visitor.visit(storedKey, stored.value());
+                shouldContinue = visitor.visit(storedKey, stored.value());
             }
             if (order >= 0) {
                 storedKey = stored.next();
@@ -141,19 +147,19 @@ public final class LmdbStateTable implements StateTable {
     }
 
     private static byte[] value(ReadView view) {
-        ByteBuffer checked = StateEnvironment.checked(view);
+        ByteBuffer checked = StateEnvironment.verifiedValue(view);
         byte[] value = new byte[checked.limit() - CheckedValue.HEADER_LENGTH];
         checked.get(CheckedValue.HEADER_LENGTH, value);
         return value;
     }
 
-    /** Walks over the keys in LMDB that start with a prefix. */
-    private static final class Stored {
+    /** A cursor over the keys in LMDB that start with a prefix. */
+    private static final class StoredCursor {
         private final ReadView view;
         private final byte[] prefix;
         private final byte[] start;
 
-        Stored(ReadView view, byte[] prefix, byte[] start) {
+        StoredCursor(ReadView view, byte[] prefix, byte[] start) {
             this.view = view;
             this.prefix = prefix;
             this.start = start;
@@ -165,7 +171,7 @@ public final class LmdbStateTable implements StateTable {
         }
 
         byte @Nullable [] next() {
-            // The key sought first is still in the view's buffer: its tag is all that counts.
+            // Only the key's tag matters here: it keeps the cursor within the state entries.
             ByteBuffer key = StateKeys.state(view.newKey(), start);
             return key(view.next(key, StateKeys.TAG_LENGTH));
         }

@@ -7,39 +7,43 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Changes of the state that LMDB does not hold yet. Guarded by the state's lock while it takes
- * changes; constant afterwards.
+ * A sorted set of state changes that are not yet in LMDB. It is guarded by the state's lock while
+ * it receives changes, and is immutable afterwards.
  */
 public final class MemTable {
-    /** What a change costs in memory beside its bytes. */
+    /** The estimated memory overhead of a change, in addition to its key and value. */
     private static final int OVERHEAD_BYTES = 96;
 
     private final TreeMap<byte[], Change> changes = new TreeMap<>(Arrays::compareUnsigned);
     private long bytes;
 
-    /** What becomes of a key. */
+    /** A pending put or deletion of a key. */
     static final class Change {
         private final byte @Nullable [] value;
         private final boolean isNew;
 
         /**
-         * @param isNew whether the key is nowhere but here: when it goes, nothing is left to be
-         *     done
+         * Creates a change.
+         *
+         * @param isNew whether the key exists only in this table, so that deleting it needs no
+         *     tombstone
          */
         private Change(byte @Nullable [] value, boolean isNew) {
             this.value = value;
             this.isNew = isNew;
         }
 
-        /** Null when the key goes; not to be changed. */
+        /** Returns the new value, or null for a deletion. The caller must not modify it. */
         byte @Nullable [] value() {
             return value;
         }
     }
 
     /**
-     * @param value null for a key that goes
-     * @param isNew whether the key is not there now
+     * Records a put or a deletion.
+     *
+     * @param value the new value, or null to delete the key
+     * @param isNew whether the key is known not to exist yet
      */
     void put(byte[] key, byte @Nullable [] value, boolean isNew) {
         changes.compute(key, (same, before) -> after(key.length, before, value, isNew));
@@ -63,7 +67,7 @@ public final class MemTable {
         return value == null ? 0 : value.length;
     }
 
-    /** What becomes of a key; null: it stays as it was. */
+    /** Returns the change of a key, or null if this table does not change it. */
     @Nullable Change get(byte[] key) {
         return changes.get(key);
     }
@@ -72,12 +76,12 @@ public final class MemTable {
         return changes.isEmpty();
     }
 
-    /** The changes of keys from one on. */
+    /** Returns the changes of all keys greater than or equal to the given key. */
     NavigableMap<byte[], Change> from(byte[] key) {
         return changes.tailMap(key, true);
     }
 
-    /** About how much memory it takes. */
+    /** Returns the approximate memory usage in bytes. */
     public long bytes() {
         return bytes;
     }

@@ -27,71 +27,81 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state in LMDB, with the next offset of each queue and the list of segments. Writing is for
- * one thread at a time; reading is for any.
+ * The LMDB environment that stores the state, the next offset of each queue and the segment list.
+ * Only one thread at a time may write; any thread may read.
  */
 public final class StateEnvironment {
     private static final String NEW_SUFFIX = ".new";
 
-    private final Path folder;
+    private final Path directory;
     private final long mapBytes;
     private final PageGuard guard;
     private volatile Environment environment;
-    private final ByteBuffer small =
+    private final ByteBuffer numbersBuffer =
             ByteBuffer.allocateDirect(CheckedValue.HEADER_LENGTH + 2 * Long.BYTES);
     private volatile StateMeta meta;
 
     private StateEnvironment(
-            Path folder, PageGuard guard, long mapBytes, Environment environment, StateMeta meta) {
-        this.folder = folder;
+            Path directory,
+            PageGuard guard,
+            long mapBytes,
+            Environment environment,
+            StateMeta meta) {
+        this.directory = directory;
         this.guard = guard;
         this.mapBytes = mapBytes;
         this.environment = environment;
         this.meta = meta;
     }
 
-    /** Opens the environment in a folder, making an empty one when there is none. */
-    public static StateEnvironment open(Path folder, long mapBytes, StoreHealth health) {
-        PageGuard guard = new PageGuard(folder, health, true);
+    /**
+     * Opens the environment in a directory, creating an empty one if the directory does not exist.
+     */
+    public static StateEnvironment open(Path directory, long mapBytes, StoreHealth health) {
+        PageGuard guard = new PageGuard(directory, health, true);
         try {
-            if (!Files.exists(folder)) {
-                make(folder, mapBytes);
+            if (!Files.exists(directory)) {
+                create(directory, mapBytes);
             }
-            if (folder.resolve(Environment.DATA_FILE).toFile().length() == 0) {
+            if (directory.resolve(Environment.DATA_FILE).toFile().length() == 0) {
                 throw guard.damaged("the file is missing or empty");
             }
-            return open(folder, guard, mapBytes, Environment.openForWriting(guard, mapBytes));
+            return open(directory, guard, mapBytes, Environment.openForWriting(guard, mapBytes));
         } catch (LmdbException failed) {
             throw new WaystationException(
                     Category.FATAL,
-                    "The state in " + folder + " cannot be opened (" + failed.getMessage() + ")");
+                    "The state in "
+                            + directory
+                            + " cannot be opened ("
+                            + failed.getMessage()
+                            + ")");
         }
     }
 
     /**
-     * Opens a copy that nobody writes; no byte of it changes.
+     * Opens the state of a snapshot or backup read-only, without modifying it.
      *
-     * @throws WaystationException when it is not there or damaged
+     * @throws WaystationException if the state is missing or damaged
      */
-    public static StateEnvironment openForReading(Path folder) {
-        PageGuard guard = new PageGuard(folder, StoreHealth.ofCopy(), true);
+    public static StateEnvironment openForReading(Path directory) {
+        PageGuard guard = new PageGuard(directory, StoreHealth.ofCopy(), true);
         try {
-            // LMDB takes what map it needs to read a file.
-            return open(folder, guard, 1, Environment.openForReading(guard, 1));
+            // A map size of 1 suffices, because LMDB raises it to the size of the data.
+            return open(directory, guard, 1, Environment.openForReading(guard, 1));
         } catch (LmdbException failed) {
             throw new WaystationException(
                     Category.ERROR,
-                    "The state in " + folder + " cannot be opened: " + failed.getMessage(),
+                    "The state in " + directory + " cannot be opened: " + failed.getMessage(),
                     failed);
         }
     }
 
     private static StateEnvironment open(
-            Path folder, PageGuard guard, long mapBytes, Environment environment) {
+            Path directory, PageGuard guard, long mapBytes, Environment environment) {
         StateMeta meta = null;
         try (ReadView view = environment.tryRead()) {
             guard.requireIntact();
-            meta = view == null ? null : StateMeta.read(view, folder);
+            meta = view == null ? null : StateMeta.read(view, directory);
         } finally {
             if (meta == null) {
                 environment.retire();
@@ -100,27 +110,30 @@ public final class StateEnvironment {
         if (meta == null) {
             throw guard.damaged("its metadata is missing");
         }
-        return new StateEnvironment(folder, guard, mapBytes, environment, meta);
+        return new StateEnvironment(directory, guard, mapBytes, environment, meta);
     }
 
-    /** Made aside and renamed: a folder of this name is whole. */
-    private static void make(Path folder, long mapBytes) {
-        Path aside = folder.resolveSibling(folder.getFileName() + NEW_SUFFIX);
-        Folders.delete(aside);
+    /**
+     * Creates an empty environment in a temporary directory and renames it, so that the target is
+     * either absent or complete.
+     */
+    private static void create(Path directory, long mapBytes) {
+        Path temporary = directory.resolveSibling(directory.getFileName() + NEW_SUFFIX);
+        Folders.delete(temporary);
         Environment environment =
                 Environment.openForWriting(
-                        new PageGuard(aside, StoreHealth.ofCopy(), true), mapBytes);
+                        new PageGuard(temporary, StoreHealth.ofCopy(), true), mapBytes);
         try (WriteTxn txn = environment.write()) {
             StateMeta.EMPTY.write(txn);
             txn.commit();
         } finally {
             environment.retire();
         }
-        Folders.force(aside);
+        Folders.fsync(temporary);
         try {
-            DurableFiles.move(aside, folder);
+            DurableFiles.move(temporary, directory);
         } catch (IOException failed) {
-            throw new WaystationException(Category.FATAL, "Cannot create " + folder, failed);
+            throw new WaystationException(Category.FATAL, "Cannot create " + directory, failed);
         }
     }
 
@@ -128,7 +141,7 @@ public final class StateEnvironment {
         return meta;
     }
 
-    /** The list of segments, oldest first. */
+    /** Returns the segment list, oldest first. */
     public List<SegmentRow> segments() {
         List<SegmentRow> rows = new ArrayList<>();
         try (ReadView view = read()) {
@@ -136,7 +149,7 @@ public final class StateEnvironment {
             for (boolean found = view.ceiling(key, StateKeys.TAG_LENGTH);
                     found;
                     found = view.next(key, StateKeys.TAG_LENGTH)) {
-                ByteBuffer value = checked(view);
+                ByteBuffer value = verifiedValue(view);
                 rows.add(
                         new SegmentRow(
                                 view.key().getLong(StateKeys.TAG_LENGTH),
@@ -147,18 +160,18 @@ public final class StateEnvironment {
         return rows;
     }
 
-    /** The offset that the next message of a queue gets, as far as LMDB knows. */
+    /** Returns a queue's next offset as of the last flush. */
     public long nextOffset(long queue) {
         try (ReadView view = read()) {
             ByteBuffer key = StateKeys.queue(view.newKey(), queue);
-            return view.exact(key) ? checked(view).getLong(CheckedValue.HEADER_LENGTH) : 0;
+            return view.exact(key) ? verifiedValue(view).getLong(CheckedValue.HEADER_LENGTH) : 0;
         }
     }
 
     /**
-     * A view of this moment.
+     * Starts a read transaction.
      *
-     * @throws WaystationException ({@code ERROR}) when the store is closed
+     * @throws WaystationException ({@code ERROR}) if the store is closed
      */
     ReadView read() {
         ReadView view = environment.tryRead();
@@ -175,13 +188,16 @@ public final class StateEnvironment {
         return environment.tryRead();
     }
 
-    /** Opens the environment again, after LMDB has refused to write to it. New reads wait. */
+    /**
+     * Reopens the environment after an LMDB error has made it unwritable. New reads block
+     * meanwhile.
+     */
     public synchronized void reopen() {
         environment.closeForReopening();
         environment = Environment.openForWriting(guard, mapBytes);
     }
 
-    static ByteBuffer checked(View view) {
+    static ByteBuffer verifiedValue(View view) {
         ByteBuffer value = view.value().slice();
         if (!CheckedValue.isIntact(view.key(), value)) {
             throw view.damaged("a value has the wrong checksum");
@@ -190,10 +206,10 @@ public final class StateEnvironment {
     }
 
     /**
-     * Takes a flush, durably, as one step.
+     * Writes a flush atomically and durably.
      *
-     * @param segment the last one, when the list does not hold it yet
-     * @throws LmdbException when it cannot be written; the same call may succeed later
+     * @param segment the last segment, which is added to the list if it is missing; may be null
+     * @throws LmdbException if the write fails; a retry may succeed
      */
     public void write(
             StateMeta after, MemTable changes, List<QueueRun> runs, @Nullable SegmentRow segment) {
@@ -209,15 +225,17 @@ public final class StateEnvironment {
                         segment.firstIndex(),
                         segment.firstTimeMs());
             }
-            forgetSegments(txn, after.trimmedPosition());
+            unlistSegments(txn, after.trimmedPosition());
             after.write(txn);
             txn.commit();
         }
         meta = after;
     }
 
-    /** Takes the segments off the list that lie wholly before a position, but never the last. */
-    private static void forgetSegments(WriteTxn txn, long position) {
+    /**
+     * Removes from the list the segments that end at or before a position, except the last segment.
+     */
+    private static void unlistSegments(WriteTxn txn, long position) {
         ByteBuffer key = StateKeys.segment(txn.newKey(), 0);
         while (txn.ceiling(key, StateKeys.TAG_LENGTH)) {
             long base = txn.key().getLong(StateKeys.TAG_LENGTH);
@@ -243,14 +261,14 @@ public final class StateEnvironment {
     }
 
     private void putNumbers(WriteTxn txn, ByteBuffer key, long first, long second) {
-        small.clear().position(CheckedValue.HEADER_LENGTH);
-        small.putLong(first).putLong(second);
-        CheckedValue.seal(key, small.flip());
-        txn.put(key, small);
+        numbersBuffer.clear().position(CheckedValue.HEADER_LENGTH);
+        numbersBuffer.putLong(first).putLong(second);
+        CheckedValue.seal(key, numbersBuffer.flip());
+        txn.put(key, numbersBuffer);
     }
 
-    /** Writes the description alone, durably. */
-    public void describe(StateMeta after) {
+    /** Durably writes only the metadata. */
+    public void writeMeta(StateMeta after) {
         try (WriteTxn txn = environment.write()) {
             after.write(txn);
             txn.commit();
@@ -258,7 +276,10 @@ public final class StateEnvironment {
         meta = after;
     }
 
-    /** Forgets all state; what the store holds else is forgotten by its owner. */
+    /**
+     * Deletes the environment's entire content and writes new metadata. The caller must reset the
+     * segments and the journal.
+     */
     public void reset(StateMeta after) {
         try (WriteTxn txn = environment.write()) {
             txn.clear();
@@ -268,18 +289,21 @@ public final class StateEnvironment {
         meta = after;
     }
 
-    /** Copies the environment, as of one moment, into a new folder. Durable on return. */
+    /**
+     * Writes a point-in-time copy of the environment into a new directory. The copy is durable on
+     * return.
+     */
     public void copyTo(Path target) throws IOException {
         Files.createDirectory(target);
         environment.copyTo(target);
-        Folders.force(target.resolve(Environment.DATA_FILE));
-        Folders.force(target);
+        Folders.fsync(target.resolve(Environment.DATA_FILE));
+        Folders.fsync(target);
     }
 
     public long bytesOnDisk() {
         try {
-            return Files.size(folder.resolve(Environment.DATA_FILE));
-        } catch (IOException gone) {
+            return Files.size(directory.resolve(Environment.DATA_FILE));
+        } catch (IOException absent) {
             return 0;
         }
     }

@@ -6,7 +6,7 @@ import io.waystation.spi.store.StateChanges;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The keys of the state environment: a tag, then the rest. */
+/** Encodes the keys of the state environment, each of which starts with a tag byte for its kind. */
 final class StateKeys {
     static final int TAG_LENGTH = 1;
 
@@ -25,7 +25,7 @@ final class StateKeys {
         return key.put(SEGMENT).putLong(basePosition).flip();
     }
 
-    /** Of a queue's next offset. */
+    /** Encodes the key under which a queue's next offset is stored. */
     static ByteBuffer queue(ByteBuffer key, long queue) {
         return key.put(QUEUE).putLong(queue).flip();
     }

@@ -13,17 +13,18 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * What the state environment says of itself.
+ * The metadata of the state environment.
  *
- * @param end up to where it is complete
- * @param trimmedPosition before which nothing can be read
- * @param isReset whether a reset of the store to {@code end} was begun and must be finished
+ * @param end the point in the log up to which the state is complete
+ * @param trimmedPosition the position before which the log cannot be read
+ * @param isResetPending whether a reset of the store to {@code end} has started and must be
+ *     completed
  */
-public record StateMeta(StoredEnd end, long trimmedPosition, boolean isReset) {
+public record StateMeta(StoredEnd end, long trimmedPosition, boolean isResetPending) {
     private static final int VERSION = 1;
     private static final int LENGTH = CheckedValue.HEADER_LENGTH + 2 * Integer.BYTES + 4 * 8;
 
-    /** Of a store that never held anything. */
+    /** The metadata of a new, empty store. */
     public static final StateMeta EMPTY = new StateMeta(new StoredEnd(0, 0, 0), 0, false);
 
     static @Nullable StateMeta read(View view, Object where) {
@@ -43,9 +44,9 @@ public record StateMeta(StoredEnd end, long trimmedPosition, boolean isReset) {
                     Category.FATAL,
                     "The state in " + where + " has format version " + version + ", not 1");
         }
-        boolean isReset = value.getInt() != 0;
+        boolean isResetPending = value.getInt() != 0;
         StoredEnd end = new StoredEnd(value.getLong(), value.getLong(), value.getLong());
-        return new StateMeta(end, value.getLong(), isReset);
+        return new StateMeta(end, value.getLong(), isResetPending);
     }
 
     void write(WriteTxn txn) {
@@ -53,7 +54,7 @@ public record StateMeta(StoredEnd end, long trimmedPosition, boolean isReset) {
         ByteBuffer value = ByteBuffer.allocateDirect(LENGTH);
         value.position(CheckedValue.HEADER_LENGTH);
         value.putInt(VERSION)
-                .putInt(isReset ? 1 : 0)
+                .putInt(isResetPending ? 1 : 0)
                 .putLong(end.index())
                 .putLong(end.position())
                 .putLong(end.term())

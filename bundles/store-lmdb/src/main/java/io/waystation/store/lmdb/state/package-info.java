@@ -1,4 +1,7 @@
-/** The state that is derived from the log: in memory first, then in an LMDB environment. */
+/**
+ * The key-value state that is derived from the log. Changes are buffered in memory and then flushed
+ * to an LMDB environment.
+ */
 @NullMarked
 package io.waystation.store.lmdb.state;
 

@@ -7,14 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Memory for blocks, bounded in all. Blocks of the usual size are used again; a larger one, for a
- * frame that fits in no usual one, is freed after use. Thread-safe.
+ * A size-limited pool of off-heap memory for tail blocks. Blocks of the standard size are reused; a
+ * larger block, allocated for an oversized frame, is freed after use. Thread-safe.
  */
 final class BlockPool {
     private final long bytesMax;
     private final int blockBytes;
     private final ArrayDeque<Memory> free = new ArrayDeque<>();
-    private long bytesTaken;
+    private long bytesInUse;
     private boolean isClosed;
 
     BlockPool(long bytesMax, int blockBytes) {
@@ -22,25 +22,28 @@ final class BlockPool {
         this.blockBytes = blockBytes;
     }
 
-    /** Memory for at least so many bytes; null when that would pass the bound. */
-    synchronized @Nullable Memory take(int bytes) {
+    /**
+     * Returns a block of at least the given size, or null if that would exceed the limit or the
+     * pool is closed.
+     */
+    synchronized @Nullable Memory acquire(int bytes) {
         int size = Math.max(bytes, blockBytes);
-        if (bytesTaken + size > bytesMax || isClosed) {
+        if (bytesInUse + size > bytesMax || isClosed) {
             return null;
         }
         if (size > blockBytes) {
-            // What lies idle counts as memory, too.
-            while (!free.isEmpty() && idleBytes() + bytesTaken + size > bytesMax) {
+            // Idle blocks count towards the limit, so free them to make room.
+            while (!free.isEmpty() && idleBytes() + bytesInUse + size > bytesMax) {
                 free.pop().free();
             }
         }
-        bytesTaken += size;
+        bytesInUse += size;
         Memory reused = size == blockBytes ? free.poll() : null;
         return reused == null ? new Memory(size) : reused;
     }
 
-    synchronized void giveBack(Memory memory) {
-        bytesTaken -= memory.bytes.capacity();
+    synchronized void release(Memory memory) {
+        bytesInUse -= memory.bytes.capacity();
         if (memory.bytes.capacity() == blockBytes && !isClosed) {
             free.push(memory);
         } else {
@@ -48,11 +51,11 @@ final class BlockPool {
         }
     }
 
-    synchronized long bytesTaken() {
-        return bytesTaken;
+    synchronized long bytesInUse() {
+        return bytesInUse;
     }
 
-    /** Frees what is idle now, and the rest when it is given back. */
+    /** Frees the idle blocks. Blocks in use are freed when they are released. */
     synchronized void close() {
         isClosed = true;
         while (!free.isEmpty()) {
@@ -64,7 +67,10 @@ final class BlockPool {
         return (long) free.size() * blockBytes;
     }
 
-    /** Bytes outside the heap; touching them after they were freed throws, it does not crash. */
+    /**
+     * A block of off-heap memory. Access after it is freed throws an exception instead of crashing
+     * the JVM.
+     */
     static final class Memory {
         private final Arena arena = Arena.ofShared();
         final ByteBuffer bytes;

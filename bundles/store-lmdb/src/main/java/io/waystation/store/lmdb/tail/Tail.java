@@ -8,27 +8,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The frames that are not in LMDB yet, as far as memory goes: what finds no room is left to the
- * journal. Adding and cutting are for the log's writer; freeing is for the thread that writes to
- * LMDB; reading is for any thread.
+ * An in-memory cache of the frames that are not yet in LMDB. Frames that do not fit are read from
+ * the journal instead. The log's writer thread adds and truncates frames, the flusher thread frees
+ * them, and any thread may read.
  */
 public final class Tail {
     private final BlockPool pool;
     private final List<TailBlock> touched = new ArrayList<>();
     private @Nullable TailBlock current;
 
-    /** In order; replaced, never changed. */
+    /** The published blocks in index order. The array is copy-on-write. */
     private volatile TailBlock[] blocks = new TailBlock[0];
 
     /**
-     * @param bytesMax of memory, in all
-     * @param blockBytes of one block; a longer frame gets a block of its own
+     * Creates an empty tail.
+     *
+     * @param bytesMax the total memory limit
+     * @param blockBytes the size of a block; a larger frame gets a block of its own
      */
     public Tail(long bytesMax, int blockBytes) {
         this.pool = new BlockPool(bytesMax, blockBytes);
     }
 
-    /** Copies a frame, not to be seen before {@link #publish}. */
+    /**
+     * Copies a frame into the tail if memory is available. The frame is invisible until {@link
+     * #publish}.
+     */
     public void put(LogFrame frame, long position) {
         int length = frame.payload().remaining();
         TailBlock block = current;
@@ -46,11 +51,11 @@ public final class Tail {
     }
 
     private @Nullable TailBlock newBlock(long firstIndex, int bytes) {
-        BlockPool.Memory memory = pool.take(bytes);
+        BlockPool.Memory memory = pool.acquire(bytes);
         return memory == null ? null : new TailBlock(pool, memory, firstIndex);
     }
 
-    /** Lets readers see what was put. */
+    /** Makes all frames added so far visible to readers. */
     public void publish() {
         for (TailBlock block : touched) {
             boolean isNew = block.isEmpty();
@@ -62,7 +67,7 @@ public final class Tail {
         touched.clear();
     }
 
-    /** Forgets what was put since the last {@link #publish}. */
+    /** Discards the frames added since the last {@link #publish}. */
     public void abandon() {
         for (TailBlock block : touched) {
             block.abandon();
@@ -74,15 +79,15 @@ public final class Tail {
         current = null;
     }
 
-    /** Forgets the frames from an index on. */
-    public synchronized void cut(long index) {
+    /** Removes the frame with the given index and all later frames. */
+    public synchronized void truncateFrom(long index) {
         TailBlock[] before = blocks;
         List<TailBlock> kept = new ArrayList<>(before.length);
         List<TailBlock> dropped = new ArrayList<>();
         for (TailBlock block : before) {
             if (block.firstIndex() < index) {
                 if (block.endIndex() > index) {
-                    block.cut(index);
+                    block.truncateFrom(index);
                 }
                 kept.add(block);
             } else {
@@ -93,13 +98,13 @@ public final class Tail {
         current = null;
     }
 
-    /** Gives back the memory of blocks whose frames are all at or before an index. */
+    /** Releases the blocks whose frames are all at or before an index. */
     public synchronized void freeThrough(long index) {
         TailBlock[] before = blocks;
         List<TailBlock> kept = new ArrayList<>(before.length);
         List<TailBlock> dropped = new ArrayList<>();
         for (int i = 0; i < before.length; i++) {
-            // The last one may be written to.
+            // Keep the last block, because the writer may still append to it.
             boolean isStored = i < before.length - 1 && before[i].endIndex() <= index + 1;
             (isStored ? dropped : kept).add(before[i]);
         }
@@ -121,7 +126,10 @@ public final class Tail {
         }
     }
 
-    /** The block that holds an index, pinned: the caller closes it. Null when none does. */
+    /**
+     * Pins and returns the block that contains an index, or returns null if there is none. The
+     * caller must close the block.
+     */
     public @Nullable TailBlock pinIndex(long index) {
         TailBlock[] all = blocks;
         int floor = floorByIndex(all, index);
@@ -131,7 +139,10 @@ public final class Tail {
         return all[floor];
     }
 
-    /** The block with the record that covers a position, pinned: the caller closes it. */
+    /**
+     * Pins and returns the block whose record contains a position, or returns null if there is
+     * none. The caller must close the block.
+     */
     public @Nullable TailBlock pinPosition(long position) {
         TailBlock[] all = blocks;
         int low = 0;
@@ -150,7 +161,7 @@ public final class Tail {
         return all[high];
     }
 
-    /** The index of the record that covers a position, or -1. */
+    /** Returns the index of the frame whose record contains a position, or -1 if there is none. */
     public long indexOf(long position) {
         try (TailBlock block = pinPosition(position)) {
             int ordinal = block == null ? -1 : block.find(position);
@@ -159,8 +170,8 @@ public final class Tail {
     }
 
     /**
-     * The position of a record in memory that was stored before a time, not far before the first
-     * one that was not; -1 when there is none.
+     * Returns the start position of the last block whose first record was stored before a time, or
+     * -1 if there is none. A search by time scans from there.
      */
     public long positionBefore(long timeMs) {
         TailBlock[] all = blocks;
@@ -177,10 +188,10 @@ public final class Tail {
     }
 
     public long bytesInUse() {
-        return pool.bytesTaken();
+        return pool.bytesInUse();
     }
 
-    /** Drops everything; memory that is being read goes when its reader is done. */
+    /** Releases all blocks. A pinned block is freed when its last reader closes it. */
     public synchronized void close() {
         pool.close();
         for (TailBlock block : blocks) {

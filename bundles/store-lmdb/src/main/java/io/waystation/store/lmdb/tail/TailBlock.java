@@ -10,32 +10,41 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Consecutive frames in one piece of memory. One thread adds; any thread that has it pinned reads.
- * Its memory goes back to the pool when the tail has dropped it and no reader has it pinned.
+ * Consecutive frames in one block of memory. One thread adds frames, and any thread that has pinned
+ * the block may read. The memory returns to the pool once the tail has dropped the block and no
+ * reader has it pinned.
  */
 public final class TailBlock implements AutoCloseable {
     static final int FRAMES_MAX = 4096;
-    private static final int FRAMES_FIRST = 64;
+    private static final int INITIAL_CAPACITY = 64;
 
     private final BlockPool pool;
     private final Memory memory;
     private final AtomicInteger references = new AtomicInteger(1);
     private final long firstIndex;
 
-    /** Where each frame starts in memory; the one behind the last is where the next one goes. */
-    private int[] offsets = new int[FRAMES_FIRST + 1];
+    /**
+     * The offset of each frame in the block's memory, followed by the offset for the next frame.
+     */
+    private int[] offsets = new int[INITIAL_CAPACITY + 1];
 
-    private long[] positions = new long[FRAMES_FIRST];
-    private long[] terms = new long[FRAMES_FIRST];
-    private byte[] kinds = new byte[FRAMES_FIRST];
+    private long[] positions = new long[INITIAL_CAPACITY];
+    private long[] terms = new long[INITIAL_CAPACITY];
+    private byte[] kinds = new byte[INITIAL_CAPACITY];
 
-    /** Frames put, seen by the adding thread only. */
+    /** The number of frames added, including unpublished ones. Only the writer thread uses it. */
     private int written;
 
-    /** Frames that readers may see; the arrays above are set before it. */
+    /**
+     * The number of frames visible to readers. Writing it publishes the earlier writes to the
+     * arrays.
+     */
     private volatile int count;
 
-    /** Set when frames behind {@link #count} were cut: their bytes may still be being read. */
+    /**
+     * Set after a truncation to prevent further writes, because readers may still be using the
+     * truncated frames.
+     */
     private boolean isSealed;
 
     TailBlock(BlockPool pool, Memory memory, long firstIndex) {
@@ -48,7 +57,7 @@ public final class TailBlock implements AutoCloseable {
         return firstIndex;
     }
 
-    /** The index behind the last frame that can be read. */
+    /** Returns the index after the last published frame. */
     public long endIndex() {
         return firstIndex + count;
     }
@@ -63,7 +72,7 @@ public final class TailBlock implements AutoCloseable {
                 && offsets[written] + bytes <= memory.bytes.capacity();
     }
 
-    /** Copies a frame, not to be seen yet. */
+    /** Copies a frame into this block without publishing it. */
     void put(LogFrame frame, long position) {
         if (written == positions.length) {
             grow();
@@ -87,24 +96,26 @@ public final class TailBlock implements AutoCloseable {
         kinds = Arrays.copyOf(kinds, size);
     }
 
-    /** Lets readers see what was put. */
+    /** Makes all added frames visible to readers. */
     void publish() {
         count = written;
     }
 
-    /** Forgets what was put and not published. */
+    /** Discards the unpublished frames. */
     void abandon() {
         written = count;
     }
 
-    /** Forgets the published frames from an index on. Their memory is not written again. */
-    void cut(long index) {
+    /**
+     * Removes the frame with the given index and all later frames. Their memory is not overwritten.
+     */
+    void truncateFrom(long index) {
         count = Math.toIntExact(Math.max(0, Math.min(index - firstIndex, count)));
         written = count;
         isSealed = true;
     }
 
-    /** The ordinal of the record that covers a position, or -1. */
+    /** Returns the ordinal of the record that contains a position, or -1 if there is none. */
     public int find(long position) {
         int low = 0;
         int high = count - 1;
@@ -116,16 +127,16 @@ public final class TailBlock implements AutoCloseable {
                 high = middle - 1;
             }
         }
-        // The last frame that starts at or before the position: frames without a record, which
-        // take no position, come before the record that starts where they stand.
-        return high >= 0 && position < positions[high] + takenBy(high) ? high : -1;
+        // Only the last frame that starts at or before the position can match, because frames
+        // without a record occupy no positions and precede the record at the same position.
+        return high >= 0 && position < positions[high] + logLength(high) ? high : -1;
     }
 
     long firstPosition() {
         return positions[0];
     }
 
-    /** Store time of the first record; later than any when there is none. */
+    /** Returns the store time of the first record, or {@link Long#MAX_VALUE} if there is none. */
     long firstTimeMs() {
         for (int i = 0; i < count; i++) {
             if (kinds[i] == FrameKind.RECORD.tag()) {
@@ -139,11 +150,11 @@ public final class TailBlock implements AutoCloseable {
         return count == 0;
     }
 
-    private long takenBy(int ordinal) {
+    private long logLength(int ordinal) {
         return kinds[ordinal] == FrameKind.RECORD.tag() ? length(ordinal) : 0;
     }
 
-    /** The ordinal of an index that the block holds. */
+    /** Returns the ordinal of a frame, which must be in this block. */
     public int ordinal(long index) {
         return (int) (index - firstIndex);
     }
@@ -168,12 +179,15 @@ public final class TailBlock implements AutoCloseable {
         return offsets[ordinal + 1] - offsets[ordinal];
     }
 
-    /** The frame's payload; valid while the block is pinned. */
+    /** Returns a frame's payload, which is valid while the block is pinned. */
     public ByteBuffer payload(int ordinal) {
         return memory.bytes.slice(offsets[ordinal], length(ordinal));
     }
 
-    /** Keeps the memory from being used again, unless it is too late for that. */
+    /**
+     * Pins this block so that its memory is not reused. Returns false if it has already been
+     * released.
+     */
     boolean tryPin() {
         int current = references.get();
         while (current > 0) {
@@ -185,11 +199,11 @@ public final class TailBlock implements AutoCloseable {
         return false;
     }
 
-    /** Ends a pin. */
+    /** Releases one reference, and returns the memory to the pool after the last. */
     @Override
     public void close() {
         if (references.decrementAndGet() == 0) {
-            pool.giveBack(memory);
+            pool.release(memory);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The memory tail: frames that are not in LMDB yet, held outside the heap. */
+/** The in-memory tail, an off-heap cache of the frames that are not yet in LMDB. */
 @NullMarked
 package io.waystation.store.lmdb.tail;
 

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/** A normal start checks a bounded number of pages; a start after an abort checks all. */
+/**
+ * Tests that a normal start checks a limited number of pages, and that a start after a crash checks
+ * all pages.
+ */
 final class StoreHealthTest {
     private static final long LARGE = 1_000_000;
 

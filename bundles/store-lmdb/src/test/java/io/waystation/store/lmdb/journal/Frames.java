@@ -12,7 +12,7 @@ import io.waystation.spi.log.LogFrame;
 
 import java.nio.ByteBuffer;
 
-/** Frames for tests: what is in one follows from index, position and variant. */
+/** Creates test frames whose content is determined by their index, position and variant. */
 final class Frames {
     private Frames() {}
 
@@ -40,12 +40,12 @@ final class Frames {
         return new LogFrame(index, new Term(term), FrameKind.CONFIGURATION, payload.flip());
     }
 
-    /** A record that goes on where a log ends. */
+    /** Returns a record frame that continues a log with the given bounds. */
     static LogFrame next(LogBounds bounds, int bodyLength) {
         return record(bounds.lastIndex() + 1, bounds.endPosition(), 0, bodyLength);
     }
 
-    /** Position behind a frame that starts at a position. */
+    /** Returns the log position after a frame that starts at the given position. */
     static long endOf(LogFrame frame, long position) {
         return frame.kind() == FrameKind.RECORD ? position + frame.payload().remaining() : position;
     }

@@ -23,11 +23,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Files that were changed by no power cut: the journal refuses to open, or it holds what was
- * forced; where nothing later tells that the last group of frames was forced, all but that group.
+ * Tests corruption that no power failure could cause. The journal must either refuse to open or
+ * contain all fsynced frames. Only the last group commit may be lost, and only if nothing later
+ * records that it was fsynced.
  */
 final class JournalDamageTest {
-    private static final Path FOLDER = Path.of("/data/journal");
+    private static final Path DIRECTORY = Path.of("/data/journal");
     private static final int FILE = 32 << 10;
     private static final JournalSettings SETTINGS = new JournalSettings(FILE, FILE, 8 * FILE, 2, 0);
     private static final int GROUPS = 12;
@@ -35,7 +36,10 @@ final class JournalDamageTest {
     private final List<LogFrame> frames = new ArrayList<>();
     private RecordingFiles files = new RecordingFiles();
 
-    /** Groups of three frames, each forced, in several files and lives. */
+    /**
+     * Writes fsynced groups of three frames across several files and incarnations, and returns the
+     * disk image.
+     */
     private DiskImage write(boolean isStopped) {
         Journal journal = open();
         for (int group = 0; group < GROUPS; group++) {
@@ -59,13 +63,13 @@ final class JournalDamageTest {
     }
 
     private Journal open() {
-        return Journal.open(FOLDER, files, SETTINGS, Runnable::run);
+        return Journal.open(DIRECTORY, files, SETTINGS, Runnable::run);
     }
 
-    /** Bits of headers one by one, of the rest here and there. */
+    /** Flips bits densely in the headers and sparsely in the rest of each file. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFlippedBitAnywhereNeverGoesUnnoticedOrServesWhatWasNotWritten(boolean isStopped) {
+    void flippedBitIsDetectedOrHarmless(boolean isStopped) {
         DiskImage image = write(isStopped);
         int refused = 0;
         int tried = 0;
@@ -76,8 +80,10 @@ final class JournalDamageTest {
                 step = isDense ? 7 : 997;
                 byte[] bytes = file.getValue().clone();
                 bytes[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-                String what = "bit " + bit + " of " + file.getKey();
-                refused += refusesOrHolds(with(image, file.getKey(), bytes), isStopped, what);
+                String context = "bit " + bit + " of " + file.getKey();
+                refused +=
+                        assertRefusedOrIntact(
+                                with(image, file.getKey(), bytes), isStopped, context);
                 tried++;
             }
         }
@@ -86,18 +92,20 @@ final class JournalDamageTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aTruncatedFileIsRefusedUnlessItHoldsNothing(boolean isStopped) {
+    void refusesTruncatedLiveFile(boolean isStopped) {
         DiskImage image = write(isStopped);
         for (var file : image.files().entrySet()) {
             int length = file.getValue().length;
             for (int size : new int[] {0, 1, 60, 4096, 4097, length / 2, length - 1}) {
                 if (size < length) {
                     byte[] bytes = Arrays.copyOf(file.getValue(), size);
-                    String what = file.getKey() + " cut to " + size;
+                    String context = file.getKey() + " truncated to " + size;
                     boolean isRefused =
-                            refusesOrHolds(with(image, file.getKey(), bytes), isStopped, what) > 0;
+                            assertRefusedOrIntact(
+                                            with(image, file.getKey(), bytes), isStopped, context)
+                                    > 0;
                     boolean isLive = nameOf(file.getKey()).startsWith("journal-");
-                    assertTrue(isRefused || !isLive, what);
+                    assertTrue(isRefused || !isLive, context);
                 }
             }
         }
@@ -105,7 +113,7 @@ final class JournalDamageTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aMissingFileIsRefusedUnlessItHoldsNothing(boolean isStopped) {
+    void refusesMissingFileUnlessSpareMetadataOrOldest(boolean isStopped) {
         DiskImage image = write(isStopped);
         String oldest =
                 image.files().keySet().stream()
@@ -116,13 +124,14 @@ final class JournalDamageTest {
                         .orElseThrow();
         for (Path path : image.files().keySet()) {
             String name = nameOf(path);
-            Map<Path, byte[]> left = new HashMap<>(image.files());
-            left.remove(path);
-            files = new RecordingFiles(new DiskImage(left), operation -> false);
+            Map<Path, byte[]> remaining = new HashMap<>(image.files());
+            remaining.remove(path);
+            files = new RecordingFiles(new DiskImage(remaining), operation -> false);
             if (name.startsWith("spare-") || name.startsWith("meta-")) {
                 open();
             } else if (name.equals(oldest)) {
-                // As after recycling it: the store behind knows what it needs.
+                // A missing oldest file looks like a recycled one. Only the store can detect that
+                // it was still needed.
                 assertTrue(open().bounds().firstIndex() > 1);
             } else {
                 assertRefused(name);
@@ -131,9 +140,9 @@ final class JournalDamageTest {
     }
 
     @Test
-    void tellsFileAndOffset() {
+    void errorNamesFileAndOffset() {
         DiskImage image = write(false);
-        Path path = FOLDER.resolve(FileNames.live(1));
+        Path path = DIRECTORY.resolve(FileNames.live(1));
         byte[] bytes = image.files().get(path);
         assertNotNull(bytes);
         bytes[FileHeader.LENGTH + 100] ^= 1;
@@ -146,9 +155,9 @@ final class JournalDamageTest {
     }
 
     @Test
-    void filesOfAnotherTimeAreRefused() {
+    void refusesStaleStartFile() {
         write(false);
-        Path start = FOLDER.resolve(FileNames.START);
+        Path start = DIRECTORY.resolve(FileNames.START);
         byte[] old = files.image().files().get(start);
         assertNotNull(old);
         Journal journal = open();
@@ -161,35 +170,38 @@ final class JournalDamageTest {
         assertRefused("an old start file");
     }
 
-    private String assertRefused(String what) {
+    private String assertRefused(String context) {
         try {
             open();
         } catch (WaystationException e) {
             assertEquals(Category.FATAL, e.category());
             return String.valueOf(e.getMessage());
         }
-        throw new AssertionError("opened without " + what);
+        throw new AssertionError("opened without " + context);
     }
 
     /**
-     * @return 1 if it was refused, else 0
+     * Opens an image and asserts that the journal either refuses it or contains the expected
+     * frames.
+     *
+     * @return 1 if the journal refused to open, otherwise 0
      */
-    private int refusesOrHolds(DiskImage image, boolean isStopped, String what) {
+    private int assertRefusedOrIntact(DiskImage image, boolean isStopped, String context) {
         files = new RecordingFiles(image, operation -> false);
         Journal journal;
         try {
             journal = open();
         } catch (WaystationException e) {
-            assertEquals(Category.FATAL, e.category(), what);
+            assertEquals(Category.FATAL, e.category(), context);
             return 1;
         }
         LogBounds bounds = journal.bounds();
-        assertEquals(1, bounds.firstIndex(), what);
-        int least = isStopped ? frames.size() : frames.size() - 3;
-        assertTrue(bounds.lastIndex() >= least, what + ": ends at " + bounds.lastIndex());
+        assertEquals(1, bounds.firstIndex(), context);
+        int lastIndexMin = isStopped ? frames.size() : frames.size() - 3;
+        assertTrue(bounds.lastIndex() >= lastIndexMin, context + ": ends at " + bounds.lastIndex());
         for (LogFrame frame : frames.subList(0, (int) bounds.lastIndex())) {
             LogFrame read = journal.read(frame.index());
-            assertNotNull(read, what);
+            assertNotNull(read, context);
             Frames.assertSame(frame, read);
         }
         return 0;

@@ -6,13 +6,16 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Random;
 
-/** The journal against a list of frames, through seeded calls and reopenings. */
+/**
+ * Runs seeded random operations and reopens on a journal, and compares it with a list of frames
+ * after each step.
+ */
 final class JournalModelTest {
     private static final int RUNS = 15;
     private static final int STEPS = 200;
 
     @Test
-    void holdsWhatAListWouldHold() {
+    void matchesListModel() {
         for (int seed = 0; seed < RUNS; seed++) {
             JournalRun run = new JournalRun(new Random(seed));
             for (int step = 0; step < STEPS; step++) {

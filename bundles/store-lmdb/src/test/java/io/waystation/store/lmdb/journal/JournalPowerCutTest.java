@@ -19,8 +19,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Cuts the power at seeded moments of seeded runs, opens what can be left, goes on, and cuts it
- * again. And shows that this notices when a safeguard is missing.
+ * Simulates power failures at seeded points of seeded runs. Each resulting disk image is verified,
+ * written further, and subjected to a second power failure. Also checks that the omission of each
+ * safeguard is detected.
  */
 final class JournalPowerCutTest {
     private static final int RUNS = Integer.getInteger("powercut.runs", 30);
@@ -28,24 +29,24 @@ final class JournalPowerCutTest {
     private static final int IMAGES_PER_RUN = 20;
 
     @Test
-    void everyImageHoldsWhatWasForcedAndNothingElse() {
+    void everyImageHasAllSyncedFramesAndNoUnwrittenOnes() {
         for (int seed = 0; seed < RUNS; seed++) {
-            assertNull(firstProblem(seed, Fault.NONE));
+            assertNull(firstProblem(seed, OmittedSafeguard.NONE));
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void noticesThatASafeguardIsMissing(Fault fault) {
+    void detectsOmittedSafeguard(OmittedSafeguard fault) {
         String problem = null;
         for (int seed = 0; seed < RUNS && problem == null; seed++) {
             problem = firstProblem(seed, fault);
         }
-        assertNotNull(problem, "without " + fault + " everything went well");
+        assertNotNull(problem, "without " + fault + " no image failed");
     }
 
-    /** A safeguard that is left out. */
-    enum Fault {
+    /** A safeguard that is omitted, to prove that the test detects its absence. */
+    enum OmittedSafeguard {
         NONE,
         FORCE_OF_FRAMES,
         FORCE_OF_FILE_HEADER,
@@ -75,7 +76,7 @@ final class JournalPowerCutTest {
                 case RAISED_START_COUNT ->
                         new ChainRule() {
                             @Override
-                            long nextLife(long life) {
+                            long nextIncarnation(long incarnation) {
                                 return 1;
                             }
                         };
@@ -90,7 +91,10 @@ final class JournalPowerCutTest {
         }
     }
 
-    /** Takes the force of the folder that follows the renaming of a file to such a name. */
+    /**
+     * Matches the directory fsync that follows the rename of a file to a name with the given
+     * prefix.
+     */
     private static final class AfterRename implements Predicate<DiskOperation> {
         private final String prefix;
         private boolean isRenamed;
@@ -101,7 +105,7 @@ final class JournalPowerCutTest {
 
         @Override
         public boolean test(DiskOperation operation) {
-            boolean isAfter = isRenamed && operation instanceof DiskOperation.ForceFolder;
+            boolean isAfter = isRenamed && operation instanceof DiskOperation.ForceDirectory;
             isRenamed =
                     operation instanceof DiskOperation.Rename rename
                             && rename.to().getFileName().toString().startsWith(prefix);
@@ -113,7 +117,7 @@ final class JournalPowerCutTest {
         return operation.path().getFileName().toString();
     }
 
-    private static @Nullable String firstProblem(int seed, Fault fault) {
+    private static @Nullable String firstProblem(int seed, OmittedSafeguard fault) {
         Random random = new Random(seed);
         try {
             JournalRun run = run(DiskImage.EMPTY, fault, random, STEPS);
@@ -125,21 +129,22 @@ final class JournalPowerCutTest {
                 while (done < cut) {
                     disk.apply(operations.get(done++));
                 }
-                String problem = tryImage(disk.image(random), run, cut, fault, random);
+                String problem = verifyImage(disk.image(random), run, cut, fault, random);
                 if (problem != null) {
                     return "seed " + seed + ", cut at " + cut + ": " + problem;
                 }
             }
             return null;
         } catch (AssertionError | WaystationException e) {
-            if (fault == Fault.NONE) {
+            if (fault == OmittedSafeguard.NONE) {
                 throw new AssertionError("seed " + seed, e);
             }
             return "seed " + seed + ": " + e;
         }
     }
 
-    private static JournalRun run(DiskImage image, Fault fault, RandomGenerator random, int steps) {
+    private static JournalRun run(
+            DiskImage image, OmittedSafeguard fault, RandomGenerator random, int steps) {
         JournalRun run = new JournalRun(image, fault.dropped(), fault.rule(), random);
         for (int i = 0; i < steps; i++) {
             run.step();
@@ -147,9 +152,16 @@ final class JournalPowerCutTest {
         return run;
     }
 
-    /** Opens an image, goes on there for a while, and cuts the power once more. */
-    private static @Nullable String tryImage(
-            DiskImage image, JournalRun before, int cut, Fault fault, RandomGenerator random) {
+    /**
+     * Verifies an image, continues writing to it, and verifies it again after a second power
+     * failure. Returns the problem found, or null.
+     */
+    private static @Nullable String verifyImage(
+            DiskImage image,
+            JournalRun before,
+            int cut,
+            OmittedSafeguard fault,
+            RandomGenerator random) {
         JournalRun run = new JournalRun(image, fault.dropped(), fault.rule(), random);
         String problem = run.compare(before.stepAt(cut));
         if (problem != null) {

@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * A seeded run of a journal, with what it must hold at every moment of it. The frame of an index is
- * often the same as one that was lost or cut off there before, so that nothing but its life tells
- * the two apart.
+ * A seeded run of journal operations, together with the expected content at every point. A frame is
+ * often identical to one that was lost or truncated at the same index, so that only its incarnation
+ * distinguishes the two.
  */
 final class JournalRun {
-    static final Path FOLDER = Path.of("/data/journal");
+    static final Path DIRECTORY = Path.of("/data/journal");
     private static final int FILE = 64 << 10;
     private static final JournalSettings SETTINGS =
             new JournalSettings(FILE, FILE / 2, 6 * FILE, 2, 0);
@@ -33,14 +33,14 @@ final class JournalRun {
     private static final int[] LENGTHS = {0, 30, 500, 700, 3000, 3000, 9000, 20_000};
 
     /**
-     * What the journal must hold.
+     * The expected content of the journal.
      *
-     * @param frames all that were appended since the log was started, none of them cut off
-     * @param startIndex of the first of them
-     * @param startPosition of the first of them
-     * @param forcedIndex up to which nothing may be missing
-     * @param neededIndex from which on nothing may be missing
-     * @param vote the fact beside the log
+     * @param frames all frames appended since the log was created or reset, except truncated ones
+     * @param startIndex the index of the first frame
+     * @param startPosition the position of the first frame
+     * @param forcedIndex the last index that must survive a power failure
+     * @param neededIndex the first index that must not have been recycled
+     * @param vote the value of the metadata entry
      */
     record State(
             List<LogFrame> frames,
@@ -61,10 +61,10 @@ final class JournalRun {
     }
 
     /**
-     * One call.
+     * One journal operation, with the expected state before and after it.
      *
-     * @param begin operations asked before it
-     * @param end operations asked when it had returned
+     * @param begin the number of disk operations recorded before it started
+     * @param end the number of disk operations recorded when it returned
      */
     record Step(int begin, int end, State before, State after) {}
 
@@ -75,12 +75,15 @@ final class JournalRun {
     private Journal journal;
     private State state;
 
-    /** A run without faults on an empty disk. */
+    /** Creates a run on an empty disk, with all safeguards enabled. */
     JournalRun(RandomGenerator random) {
         this(DiskImage.EMPTY, operation -> false, new ChainRule(), random);
     }
 
-    /** Opens what is on the disk, which may be nothing, and takes it as it is. */
+    /**
+     * Opens the journal in a disk image, which may be empty, and adopts its content as the expected
+     * state.
+     */
     JournalRun(
             DiskImage image,
             Predicate<DiskOperation> dropped,
@@ -102,7 +105,7 @@ final class JournalRun {
                         bounds.startPosition(),
                         bounds.lastIndex(),
                         bounds.firstIndex(),
-                        votedNow());
+                        storedVote());
         steps.add(new Step(0, files.operations().size(), state, state));
     }
 
@@ -118,7 +121,10 @@ final class JournalRun {
         return state;
     }
 
-    /** The call that was being made, or was the last, when this many operations had been asked. */
+    /**
+     * Returns the step that was in progress, or had last completed, after the given number of disk
+     * operations.
+     */
     Step stepAt(int operations) {
         Step last = steps.getFirst();
         for (Step step : steps) {
@@ -132,7 +138,7 @@ final class JournalRun {
                 : last;
     }
 
-    /** One call of the journal, chosen by chance. */
+    /** Performs one randomly chosen journal operation. */
     void step() {
         int choice = random.nextInt(100);
         if (choice < 46) {
@@ -218,7 +224,7 @@ final class JournalRun {
                         vote);
     }
 
-    private long votedNow() {
+    private long storedVote() {
         byte[] vote = journal.meta().get(VOTE);
         return vote == null ? 0 : ByteBuffer.wrap(vote).getLong();
     }
@@ -256,21 +262,24 @@ final class JournalRun {
         state = new State(List.of(), index, position, index - 1, index, state.vote());
     }
 
-    /** Opens the journal again, without closing it first unless it is closed: as after a kill. */
+    /**
+     * Reopens the journal without closing it first, which simulates a kill unless it was already
+     * closed.
+     */
     void reopen() {
         call(
                 () -> {
                     journal = open();
-                    String wrong = compareAll();
-                    if (wrong != null) {
-                        throw new AssertionError("after a kill: " + wrong);
+                    String difference = compareAll();
+                    if (difference != null) {
+                        throw new AssertionError("after a kill: " + difference);
                     }
                     state = state.with(state.frames(), state.lastIndex());
                 });
     }
 
     private Journal open() {
-        return Journal.open(FOLDER, files, SETTINGS, Runnable::run, rule);
+        return Journal.open(DIRECTORY, files, SETTINGS, Runnable::run, rule);
     }
 
     private LogFrame frame(long index) {
@@ -281,17 +290,20 @@ final class JournalRun {
         return frame;
     }
 
-    /** What is wrong with what the journal holds while the power is on, or null. */
+    /**
+     * Compares the journal with the expected state, assuming no power failure. Returns the first
+     * difference, or null.
+     */
     @Nullable String compareAll() {
         State all = state.with(state.frames(), state.lastIndex());
-        String wrong = compare(all, all);
+        String difference = compare(all, all);
         for (LogFrame frame : state.frames()) {
-            wrong = wrong == null ? comparePlace(frame) : wrong;
+            difference = difference == null ? comparePosition(frame) : difference;
         }
-        return wrong;
+        return difference;
     }
 
-    private @Nullable String comparePlace(LogFrame frame) {
+    private @Nullable String comparePosition(LogFrame frame) {
         if (frame.kind() != FrameKind.RECORD || frame.index() < journal.bounds().firstIndex()) {
             return null;
         }
@@ -303,16 +315,21 @@ final class JournalRun {
                 : record + " of index " + frame.index() + " found at " + first + " and " + last;
     }
 
-    /** What is wrong with what the journal holds if the power was cut during a call, or null. */
+    /**
+     * Compares the journal with the states allowed after a power failure during a step. Returns the
+     * difference, or null if either state matches.
+     */
     @Nullable String compare(Step cut) {
-        String wrong = compare(cut.after(), cut.before());
-        return wrong == null || compare(cut.before(), cut.before()) == null ? null : wrong;
+        String difference = compare(cut.after(), cut.before());
+        return difference == null || compare(cut.before(), cut.before()) == null
+                ? null
+                : difference;
     }
 
     private @Nullable String compare(State expected, State before) {
         LogBounds bounds = journal.bounds();
-        if (votedNow() != expected.vote()) {
-            return "voted " + votedNow() + " instead of " + expected.vote();
+        if (storedVote() != expected.vote()) {
+            return "voted " + storedVote() + " instead of " + expected.vote();
         }
         long forced = Math.min(before.forcedIndex(), expected.lastIndex());
         if (bounds.lastIndex() < forced) {

@@ -27,7 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 final class JournalTest {
-    private static final Path FOLDER = Path.of("/data/journal");
+    private static final Path DIRECTORY = Path.of("/data/journal");
     private static final int FILE = 64 << 10;
     private static final JournalSettings SETTINGS = new JournalSettings(FILE, FILE, 8 * FILE, 4, 0);
 
@@ -35,7 +35,7 @@ final class JournalTest {
     private Journal journal = open();
 
     private Journal open() {
-        return Journal.open(FOLDER, files, SETTINGS, Runnable::run);
+        return Journal.open(DIRECTORY, files, SETTINGS, Runnable::run);
     }
 
     @Test
@@ -48,7 +48,7 @@ final class JournalTest {
     }
 
     @Test
-    void readsBackWhatWasAppended() {
+    void readsBackAppendedFrames() {
         List<LogFrame> frames = appendRecords(40, 3000);
 
         assertHolds(frames);
@@ -57,7 +57,7 @@ final class JournalTest {
     }
 
     @Test
-    void opensAgainWithWhatWasAppended() {
+    void keepsFramesAfterReopening() {
         List<LogFrame> frames = appendRecords(40, 3000);
         journal.close();
         journal = open();
@@ -69,7 +69,7 @@ final class JournalTest {
     }
 
     @Test
-    void opensAgainAfterAKill() {
+    void keepsFramesAfterKill() {
         List<LogFrame> frames = appendRecords(40, 3000);
         journal = open();
         frames.add(append(Frames.next(journal.bounds(), 10)));
@@ -108,7 +108,7 @@ final class JournalTest {
     }
 
     @Test
-    void takesAFrameThatIsLargerThanAFile() {
+    void acceptsFrameLargerThanFile() {
         List<LogFrame> frames = appendRecords(3, 100);
         frames.add(append(Frames.next(journal.bounds(), 3 * FILE)));
         frames.addAll(appendRecords(3, 100));
@@ -122,7 +122,7 @@ final class JournalTest {
     }
 
     @Test
-    void leavesPayloadsAsTheyAre() {
+    void doesNotModifyPayloadBuffers() {
         LogFrame frame = Frames.next(journal.bounds(), 100);
         int limit = frame.payload().limit();
         append(frame);
@@ -150,7 +150,7 @@ final class JournalTest {
     }
 
     @Test
-    void truncatedFramesStayGoneWhenNothingFollows() {
+    void truncatedFramesDoNotReappearAfterReopening() {
         List<LogFrame> frames = appendRecords(10, 3000);
         journal.force();
         journal.truncateSuffix(4);
@@ -166,7 +166,7 @@ final class JournalTest {
             journal.reset(1, 0);
             List<LogFrame> frames = appendRecords(40, 3000);
             AtomicInteger left = new AtomicInteger(step);
-            files.failOn(operation -> left.getAndDecrement() <= 0, "Planted failure");
+            files.failOn(operation -> left.getAndDecrement() <= 0, "Injected failure");
             boolean isDone = left.get() > 0;
             try {
                 journal.truncateSuffix(7);
@@ -202,7 +202,7 @@ final class JournalTest {
     }
 
     @Test
-    void startsAnewWhereItIsTold() {
+    void restartsAtGivenIndexAndPositionAfterReset() {
         appendRecords(40, 3000);
         journal.reset(1000, 5_000_000);
         LogBounds empty = new LogBounds(1000, 999, Term.NONE, 5_000_000, 5_000_000);
@@ -216,15 +216,15 @@ final class JournalTest {
     }
 
     @Test
-    void forgetsFilesThatAreNotNeededAndWritesThemAgain() {
+    void recyclesAndReusesObsoleteFiles() {
         List<LogFrame> frames = appendRecords(60, 3000);
         journal.force();
         journal.recycle(1);
         assertEquals(1, journal.bounds().firstIndex());
-        long madeAtFirst = 0;
+        long createdAfterWarmUp = 0;
         for (int round = 0; round < 20; round++) {
             if (round == 3) {
-                madeAtFirst = filesMade();
+                createdAfterWarmUp = filesCreated();
             }
             frames.addAll(appendRecords(20, 3000));
             journal.force();
@@ -235,23 +235,26 @@ final class JournalTest {
         assertNull(journal.read(first - 1));
         assertHolds(frames.subList((int) first - 1, frames.size()));
         assertTrue(journal.bytesInUse() <= 2L * FILE);
-        assertEquals(madeAtFirst, filesMade());
+        assertEquals(createdAfterWarmUp, filesCreated());
         journal = open();
         assertHolds(frames.subList((int) first - 1, frames.size()));
     }
 
-    private long filesMade() {
+    private long filesCreated() {
         return files.operations().stream()
                 .filter(operation -> operation instanceof DiskOperation.Create)
                 .count();
     }
 
-    /** Its frames were forced before; what is forced now is how it ends. */
+    /**
+     * Recycles a file during an fsync. Its frames were fsynced earlier, so the fsync covers only
+     * its trailer.
+     */
     @Test
-    void aFileCanGoWhileItIsForced() {
+    void toleratesRecyclingDuringFsync() {
         journal.close();
         JournalSettings settings = new JournalSettings(FILE, FILE, 8 * FILE, 1, 0);
-        journal = Journal.open(FOLDER, files, settings, Runnable::run);
+        journal = Journal.open(DIRECTORY, files, settings, Runnable::run);
         appendRecords(1, FILE / 2);
         journal.force();
         appendRecords(1, FILE / 2);
@@ -268,14 +271,14 @@ final class JournalTest {
     }
 
     @Test
-    void neverForgetsWhatIsNotForced() {
+    void neverRecyclesUnsyncedFrames() {
         appendRecords(60, 3000);
         journal.recycle(61);
         assertEquals(1, journal.bounds().firstIndex());
     }
 
     @Test
-    void refusesWhenTheStoreBehindIsTooSlowAndGoesOnWhenItIsNot() {
+    void refusesAppendsWhenFullAndResumesAfterRecycling() {
         List<LogFrame> frames = new ArrayList<>();
         WaystationException error =
                 assertThrows(
@@ -296,7 +299,7 @@ final class JournalTest {
     }
 
     @Test
-    void refusesOnAFullDiskAndGoesOnWhenThereIsRoom() {
+    void refusesAppendsOnFullDiskAndResumesWhenSpaceIsFreed() {
         files.limit(5L * FILE);
         List<LogFrame> frames = new ArrayList<>();
         WaystationException error =
@@ -320,17 +323,17 @@ final class JournalTest {
     }
 
     @Test
-    void keepsRoomOnTheDiskForTheStoreBehind() {
+    void reservesDiskSpaceForLmdb() {
         files.limit(20L * FILE);
         journal.close();
         JournalSettings settings = new JournalSettings(FILE, FILE, 18 * FILE, 2, 15 * FILE);
-        journal = Journal.open(FOLDER, files, settings, Runnable::run);
+        journal = Journal.open(DIRECTORY, files, settings, Runnable::run);
         assertThrows(WaystationException.class, () -> appendRecords(1000, 3000));
-        assertTrue(files.usableBytes(FOLDER) >= 15L * FILE);
+        assertTrue(files.usableBytes(DIRECTORY) >= 15L * FILE);
     }
 
     @Test
-    void aFullDiskWhileFramesAreWrittenUndoesThem() {
+    void rollsBackAppendOnFullDisk() {
         List<LogFrame> frames = appendRecords(3, 300);
         files.failOn(
                 operation ->
@@ -347,7 +350,7 @@ final class JournalTest {
     }
 
     @Test
-    void refusesEverythingAfterAFailedForce() {
+    void refusesAllWritesAfterFailedFsync() {
         List<LogFrame> frames = appendRecords(3, 300);
         files.failOn(operation -> operation instanceof DiskOperation.Force, "Input/output error");
         WaystationException error = assertThrows(WaystationException.class, journal::force);
@@ -372,7 +375,7 @@ final class JournalTest {
     }
 
     @Test
-    void keepsFactsBesideTheLog() {
+    void persistsMetadata() {
         assertNull(journal.meta().get("vote"));
         journal.meta().put("vote", new byte[] {1, 2, 3});
         journal.meta().put("Peers-2", new byte[0]);
@@ -386,9 +389,9 @@ final class JournalTest {
     }
 
     @Test
-    void noticesAFrameThatIsNoLongerWhatWasWritten() throws IOException {
+    void detectsCorruptFrameOnRead() throws IOException {
         appendRecords(3, 300);
-        Path file = FOLDER.resolve(FileNames.live(1));
+        Path file = DIRECTORY.resolve(FileNames.live(1));
         try (JournalFile open = files.open(file)) {
             open.write(new ByteBuffer[] {ByteBuffer.wrap(new byte[] {9})}, 1, 4096 + 200);
         }
@@ -399,10 +402,10 @@ final class JournalTest {
     }
 
     @Test
-    void makesTheNextFileAheadOfNeed() {
+    void preallocatesNextFile() {
         Queue<Runnable> background = new ArrayDeque<>();
         journal.close();
-        journal = Journal.open(FOLDER, files, SETTINGS, background::add);
+        journal = Journal.open(DIRECTORY, files, SETTINGS, background::add);
         while (!background.isEmpty()) {
             background.remove().run();
         }
@@ -412,7 +415,7 @@ final class JournalTest {
             append(Frames.next(journal.bounds(), 9000));
             file += 9000;
         }
-        assertTrue(files.list(FOLDER).contains(FileNames.live(2)));
+        assertTrue(files.list(DIRECTORY).contains(FileNames.live(2)));
     }
 
     private void assertRefused(Category category, LogFrame frame) {

@@ -23,7 +23,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Real files, real threads: one appends, others force, recycle and read, and are interrupted. */
+/**
+ * Tests concurrent use with real files: one thread appends while others fsync, recycle, read and
+ * are interrupted.
+ */
 @Timeout(600)
 final class JournalThreadsTest {
     private static final int FILE = 64 << 10;
@@ -32,18 +35,19 @@ final class JournalThreadsTest {
     private static final int FRAMES = 4000;
     private static final int LENGTH = 1000;
 
-    private final Path folder;
-    private final CountDownLatch begun = new CountDownLatch(4);
+    private final Path directory;
+    private final CountDownLatch started = new CountDownLatch(4);
     private volatile boolean isDone;
 
-    JournalThreadsTest(@TempDir Path folder) {
-        this.folder = folder;
+    JournalThreadsTest(@TempDir Path directory) {
+        this.directory = directory;
     }
 
     @Test
-    void readersSeeWhatWasWrittenOrNothingWhileAllElseGoesOn() throws Exception {
+    void concurrentReadsReturnWrittenFrameOrNull() throws Exception {
         try (ExecutorService background = Executors.newSingleThreadExecutor();
-                Journal journal = Journal.open(folder, new ChannelFiles(), SETTINGS, background);
+                Journal journal =
+                        Journal.open(directory, new ChannelFiles(), SETTINGS, background);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             List<Future<Long>> others = new ArrayList<>();
             others.add(threads.submit(untilDone(() -> journal.force())));
@@ -51,7 +55,7 @@ final class JournalThreadsTest {
             others.add(threads.submit(untilDone(() -> read(journal))));
             others.add(threads.submit(untilDone(() -> readInterrupted(journal))));
             try {
-                assertTrue(begun.await(180, TimeUnit.SECONDS), "all are at work");
+                assertTrue(started.await(180, TimeUnit.SECONDS), "all threads have started");
                 for (int index = 1; index <= FRAMES; index++) {
                     journal.append(List.of(Frames.next(journal.bounds(), LENGTH)));
                     while (journal.bytesInUse() > 12 * FILE) {
@@ -66,7 +70,8 @@ final class JournalThreadsTest {
                 assertTrue(other.get(180, TimeUnit.SECONDS) > 0);
             }
         }
-        try (Journal journal = Journal.open(folder, new ChannelFiles(), SETTINGS, Runnable::run)) {
+        try (Journal journal =
+                Journal.open(directory, new ChannelFiles(), SETTINGS, Runnable::run)) {
             assertEquals(FRAMES, journal.bounds().lastIndex());
         }
     }
@@ -74,7 +79,7 @@ final class JournalThreadsTest {
     private Callable<Long> untilDone(Callable<Long> call) {
         return () -> {
             call.call();
-            begun.countDown();
+            started.countDown();
             long rounds = 1;
             while (!isDone) {
                 call.call();
@@ -116,9 +121,9 @@ final class JournalThreadsTest {
     }
 
     @Test
-    void anInterruptHarmsNoCall() throws Exception {
+    void interruptDoesNotFailOperations() throws Exception {
         ChannelFiles files = new ChannelFiles();
-        try (Journal journal = Journal.open(folder, files, SETTINGS, Runnable::run)) {
+        try (Journal journal = Journal.open(directory, files, SETTINGS, Runnable::run)) {
             for (int index = 1; index <= 200; index++) {
                 Thread.currentThread().interrupt();
                 journal.append(List.of(Frames.next(journal.bounds(), LENGTH)));
@@ -127,7 +132,7 @@ final class JournalThreadsTest {
             }
             assertNotNull(journal.read(200));
         }
-        try (Journal journal = Journal.open(folder, files, SETTINGS, Runnable::run)) {
+        try (Journal journal = Journal.open(directory, files, SETTINGS, Runnable::run)) {
             assertEquals(200, journal.bounds().lastIndex());
         }
         assertFalse(Thread.interrupted());

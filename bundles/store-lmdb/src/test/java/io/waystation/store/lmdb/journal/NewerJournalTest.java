@@ -14,42 +14,42 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A journal of a newer release is reported as newer and is left untouched. */
+/** Tests that a journal written by a newer release is reported as such and is not modified. */
 final class NewerJournalTest {
 
     private static final int VERSION_AT = 8;
 
     @Test
-    void oneNewerCopyOfTheStartRecordIsEnough(@TempDir Path folder) throws IOException {
-        assertRefused(folder, FileNames.START, 72, "newer release");
+    void refusesSingleNewerCopyOfStartRecord(@TempDir Path directory) throws IOException {
+        assertRefused(directory, FileNames.START, 72, "newer release");
     }
 
     @Test
-    void newerFileHeader(@TempDir Path folder) throws IOException {
-        assertRefused(folder, FileNames.live(1), 80, "newer release");
+    void refusesNewerFileHeader(@TempDir Path directory) throws IOException {
+        assertRefused(directory, FileNames.live(1), 80, "newer release");
     }
 
     @Test
-    void versionFieldWithoutAMatchingChecksumIsDamage(@TempDir Path folder) throws IOException {
-        assertRefused(folder, FileNames.live(1), 100, "damaged");
+    void versionFieldWithoutAMatchingChecksumIsDamage(@TempDir Path directory) throws IOException {
+        assertRefused(directory, FileNames.live(1), 100, "damaged");
     }
 
-    private static void assertRefused(Path folder, String name, int checksumAt, String expected)
+    private static void assertRefused(Path directory, String name, int checksumAt, String expected)
             throws IOException {
-        openAndClose(folder);
-        Path file = folder.resolve(name);
+        openAndClose(directory);
+        Path file = directory.resolve(name);
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         bytes.putInt(VERSION_AT, 2).putInt(checksumAt, FileHeader.crc(bytes, checksumAt));
         Files.write(file, bytes.array());
 
         String message =
-                assertThrows(WaystationException.class, () -> openAndClose(folder)).toString();
+                assertThrows(WaystationException.class, () -> openAndClose(directory)).toString();
 
         assertTrue(message.contains(expected), message);
         assertArrayEquals(bytes.array(), Files.readAllBytes(file));
     }
 
-    private static void openAndClose(Path folder) {
-        Journal.open(folder, new ChannelFiles(), JournalSettings.DEFAULT, Runnable::run).close();
+    private static void openAndClose(Path directory) {
+        Journal.open(directory, new ChannelFiles(), JournalSettings.DEFAULT, Runnable::run).close();
     }
 }

@@ -3,19 +3,22 @@ package io.waystation.store.lmdb.journal;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
-/** A journal that takes every undamaged frame of the right index for the next one. */
+/**
+ * Opens journals without the chain check, so that any intact frame with the expected index
+ * continues the log.
+ */
 public final class Unchained {
     private Unchained() {}
 
-    /** What the chain is good for shows when it is left out. */
+    /** A rule that accepts every frame. Tests use it to show that the chain check is necessary. */
     static final class NoChain extends ChainRule {
         @Override
-        boolean continues(FrameHeader frame, Tail tail, Start start) {
+        boolean continues(FrameHeader frame, LogEnd tail, StartRecord start) {
             return true;
         }
     }
 
-    public static Journal open(Path folder, JournalSettings settings, Executor background) {
-        return Journal.open(folder, new ChannelFiles(), settings, background, new NoChain());
+    public static Journal open(Path directory, JournalSettings settings, Executor background) {
+        return Journal.open(directory, new ChannelFiles(), settings, background, new NoChain());
     }
 }

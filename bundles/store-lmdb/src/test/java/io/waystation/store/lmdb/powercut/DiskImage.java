@@ -7,30 +7,31 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The files on a disk at one moment.
+ * The content of a disk at one point in time.
  *
- * @param files content by path; nobody changes it
- * @param folders with and without files in them; those above a file need not be named
+ * @param files the content of each file by path, which must not be modified
+ * @param directories the directories, including empty ones; the ancestors of a file need not be
+ *     listed
  */
-public record DiskImage(Map<Path, byte[]> files, Set<Path> folders) {
+public record DiskImage(Map<Path, byte[]> files, Set<Path> directories) {
 
     public static final DiskImage EMPTY = new DiskImage(Map.of());
 
-    /** Without empty folders. */
+    /** Creates an image without empty directories. */
     public DiskImage(Map<Path, byte[]> files) {
         this(files, Set.of());
     }
 
     /**
-     * Writes the files and folders that were below one folder into another one.
+     * Writes the files and directories below {@code from} to a real directory.
      *
-     * @param to made with its parents where it does not exist
+     * @param to the target directory, which is created with its parents if necessary
      */
     public void writeTo(Path from, Path to) throws IOException {
         Files.createDirectories(to);
-        for (Path folder : folders) {
-            if (folder.startsWith(from)) {
-                Files.createDirectories(to.resolve(from.relativize(folder).toString()));
+        for (Path directory : directories) {
+            if (directory.startsWith(from)) {
+                Files.createDirectories(to.resolve(from.relativize(directory).toString()));
             }
         }
         for (var file : files.entrySet()) {

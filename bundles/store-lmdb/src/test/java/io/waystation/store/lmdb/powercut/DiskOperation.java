@@ -4,21 +4,25 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * What a process asked of a file system, in the order it asked: all that a power cut needs to know
- * of it, wherever it was recorded. A path is the one that the file had at that moment.
+ * A recorded file system operation. The ordered operations of a process are all the input that a
+ * power-failure simulation needs, however they were recorded. Paths are those at the time of the
+ * operation.
  */
 public sealed interface DiskOperation {
 
-    /** The file or folder it was asked of. */
+    /** Returns the file or directory to which the operation applies. */
     Path path();
 
-    /** An empty file under a name that was free. */
+    /** The creation of an empty file under an unused name. */
     record Create(Path path) implements DiskOperation {}
 
-    /** An empty folder under a name that was free. */
-    record CreateFolder(Path path) implements DiskOperation {}
+    /** The creation of an empty directory under an unused name. */
+    record CreateDirectory(Path path) implements DiskOperation {}
 
-    /** All bytes of the buffer, whatever its position and limit; not to be changed afterwards. */
+    /**
+     * A write of the buffer's entire capacity, regardless of its position and limit. The buffer
+     * must not be modified afterwards.
+     */
     record Write(Path path, long at, ByteBuffer bytes) implements DiskOperation {
 
         int length() {
@@ -26,18 +30,21 @@ public sealed interface DiskOperation {
         }
     }
 
-    /** A new size: what was behind it is gone, what comes new reads as zeros. */
+    /**
+     * A change of a file's size. Data beyond the new size is discarded, and an extension reads as
+     * zeros.
+     */
     record Truncate(Path path, long size) implements DiskOperation {}
 
     /**
-     * Of what was written to the file, everything that had been written when this was begun, and
-     * its size, is on the device.
+     * An fsync of a file, which makes its size and all writes that completed before the fsync
+     * started durable.
      *
-     * @param asked how many operations had been asked when this was begun
+     * @param startedAt the number of operations recorded when the fsync started
      */
-    record Force(Path path, int asked) implements DiskOperation {}
+    record Force(Path path, int startedAt) implements DiskOperation {}
 
-    /** The blocks of this write, which was just made, are on the device. */
+    /** Makes the blocks of the immediately preceding write durable, as {@code O_DSYNC} does. */
     record ForceWrite(Write write) implements DiskOperation {
 
         @Override
@@ -47,19 +54,19 @@ public sealed interface DiskOperation {
     }
 
     /**
-     * Every name that had been made, changed or removed in the folder when this was begun is on the
-     * device.
+     * An fsync of a directory, which makes all creations, renames and deletions that completed
+     * before the fsync started durable.
      *
-     * @param asked how many operations had been asked when this was begun
+     * @param startedAt the number of operations recorded when the fsync started
      */
-    record ForceFolder(Path path, int asked) implements DiskOperation {}
+    record ForceDirectory(Path path, int startedAt) implements DiskOperation {}
 
-    /** A new name in the same folder; a file that had it loses it. */
+    /** A rename within one directory, which replaces any file with the new name. */
     record Rename(Path path, Path to) implements DiskOperation {}
 
-    /** A file or an empty folder loses its name. */
+    /** The deletion of a file or an empty directory. */
     record Delete(Path path) implements DiskOperation {}
 
-    /** What the process said of itself meanwhile; the disk knows nothing of it. */
+    /** A progress event that the process reported. It has no effect on the disk. */
     record Note(Path path, String text) implements DiskOperation {}
 }

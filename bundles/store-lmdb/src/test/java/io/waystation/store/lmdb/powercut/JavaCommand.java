@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How to run a class of the tests in a process of its own. */
+/** Builds the command line that runs a test class in a child JVM. */
 public final class JavaCommand {
     private JavaCommand() {}
 

@@ -16,24 +16,26 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * What a disk can hold after the power went at some moment of a recorded run. What was forced is
- * there. Of what was not, each block is as it was, as it became, as it was in between, torn by
- * sectors between all of these, or (if allowed) torn into something that nobody wrote; each new
- * name, rename and removal happened or did not. For one thread.
+ * Simulates the states in which a power failure can leave a disk during a recorded run. Fsynced
+ * data always survives. An unsynced block has its old content, its new content, an intermediate
+ * version, a mix of these by sector or, where allowed, garbage. Each unsynced creation, rename and
+ * deletion independently survives or is lost. Not thread-safe.
  */
 public final class PowerCut {
     private static final int LMDB_METAS_END = 8192;
 
     private final BiPredicate<Path, Long> isGarbageAllowed;
     private final Predicate<DiskOperation> dropped;
-    private final Folder root = new Folder();
-    private int asked;
+    private final Directory root = new Directory();
+    private int operationCount;
 
     /**
-     * @param image what was durable before the first operation
-     * @param isGarbageAllowed whether the block of a file at an offset that was being written may
-     *     hold anything afterwards
-     * @param dropped operations that do not happen: a planted fault
+     * Creates a simulation.
+     *
+     * @param image the durable content before the first operation
+     * @param isGarbageAllowed tests whether an unsynced block, given by file and offset, may
+     *     contain arbitrary bytes after the failure
+     * @param dropped selects the operations to ignore, in order to inject a fault
      */
     public PowerCut(
             DiskImage image,
@@ -41,137 +43,148 @@ public final class PowerCut {
             Predicate<DiskOperation> dropped) {
         this.isGarbageAllowed = isGarbageAllowed;
         this.dropped = dropped;
-        image.folders().forEach(this::folder);
+        image.directories().forEach(this::directory);
         image.files()
                 .forEach(
                         (path, bytes) -> {
-                            Folder folder = folder(path.getParent());
-                            folder.names.put(name(path), new CutFile(bytes));
-                            folder.durable.put(
+                            Directory directory = directory(path.getParent());
+                            directory.names.put(name(path), new SimulatedFile(bytes));
+                            directory.durable.put(
                                     name(path),
-                                    Objects.requireNonNull(folder.names.get(name(path))));
+                                    Objects.requireNonNull(directory.names.get(name(path))));
                         });
     }
 
     /**
-     * Of a disk with databases of LMDB, which relies on this: the sector with what its meta pages
-     * say is written as a whole or not at all.
+     * Creates a simulation for a disk with LMDB files. It never puts garbage in their meta pages,
+     * because LMDB relies on atomic sector writes there.
      */
     public static PowerCut underLmdb(DiskImage image, Predicate<DiskOperation> dropped) {
         return new PowerCut(
                 image, (file, at) -> !file.endsWith("data.mdb") || at >= LMDB_METAS_END, dropped);
     }
 
-    /** With garbage in every file. */
+    /** Creates a simulation that allows garbage in every file. */
     public PowerCut(DiskImage image) {
         this(image, (path, at) -> true, operation -> false);
     }
 
-    /** Lets the operation happen before the power goes. */
+    /** Applies an operation that precedes the power failure. */
     public void apply(DiskOperation operation) {
         if (!dropped.test(operation)) {
-            happen(operation);
+            execute(operation);
         }
-        asked++;
+        operationCount++;
     }
 
-    private void happen(DiskOperation operation) {
+    private void execute(DiskOperation operation) {
         Path path = operation.path();
         switch (operation) {
-            case DiskOperation.Create create -> folder(path.getParent()).add(path, new CutFile());
-            case DiskOperation.CreateFolder create ->
-                    folder(path.getParent()).add(path, new Folder());
-            case DiskOperation.Write write -> file(path).change(asked, write);
-            case DiskOperation.Truncate truncate -> file(path).change(asked, truncate);
-            case DiskOperation.Force force -> file(path).force(force.asked());
+            case DiskOperation.Create create ->
+                    directory(path.getParent()).add(path, new SimulatedFile());
+            case DiskOperation.CreateDirectory create ->
+                    directory(path.getParent()).add(path, new Directory());
+            case DiskOperation.Write write -> file(path).change(operationCount, write);
+            case DiskOperation.Truncate truncate -> file(path).change(operationCount, truncate);
+            case DiskOperation.Force force -> file(path).force(force.startedAt());
             case DiskOperation.ForceWrite force -> file(path).forceBlocks(force.write());
-            case DiskOperation.ForceFolder force -> folder(path).force(force.asked());
-            case DiskOperation.Rename rename -> folder(path.getParent()).rename(path, rename.to());
-            case DiskOperation.Delete delete -> folder(path.getParent()).delete(path);
+            case DiskOperation.ForceDirectory force -> directory(path).force(force.startedAt());
+            case DiskOperation.Rename rename ->
+                    directory(path.getParent()).rename(path, rename.to());
+            case DiskOperation.Delete delete -> directory(path.getParent()).delete(path);
             case DiskOperation.Note note -> {}
         }
     }
 
-    /** A folder that nobody has made was there before. */
-    private Folder folder(@Nullable Path path) {
-        Folder folder = root;
+    /**
+     * Returns the directory at a path. A directory whose creation was not recorded is assumed to
+     * have existed durably.
+     */
+    private Directory directory(@Nullable Path path) {
+        Directory directory = root;
         for (Path name : Objects.requireNonNull(path)) {
-            Object found = folder.names.get(name.toString());
+            Object found = directory.names.get(name.toString());
             if (found == null) {
-                found = new Folder();
-                folder.names.put(name.toString(), found);
-                folder.durable.put(name.toString(), found);
+                found = new Directory();
+                directory.names.put(name.toString(), found);
+                directory.durable.put(name.toString(), found);
             }
-            folder = (Folder) found;
+            directory = (Directory) found;
         }
-        return folder;
+        return directory;
     }
 
-    private CutFile file(Path path) {
-        Object found = folder(path.getParent()).names.get(name(path));
-        return (CutFile) Objects.requireNonNull(found, () -> "no file " + path);
+    private SimulatedFile file(Path path) {
+        Object found = directory(path.getParent()).names.get(name(path));
+        return (SimulatedFile) Objects.requireNonNull(found, () -> "no file " + path);
     }
 
     private static String name(Path path) {
         return path.getFileName().toString();
     }
 
-    /** One of the disks that a power cut now could leave. */
+    /** Returns one random disk image that a power failure at this point could leave. */
     public DiskImage image(RandomGenerator random) {
         double kept = random.nextInt(5) / 4.0;
         double written = random.nextInt(5) / 4.0;
         Map<Path, byte[]> files = new HashMap<>();
-        Set<Path> folders = new HashSet<>();
-        leave(Path.of("/"), root, new Chances(random, kept, written), files, folders);
-        return new DiskImage(Map.copyOf(files), Set.copyOf(folders));
+        Set<Path> directories = new HashSet<>();
+        collectSurvivors(
+                Path.of("/"), root, new SurvivalOdds(random, kept, written), files, directories);
+        return new DiskImage(Map.copyOf(files), Set.copyOf(directories));
     }
 
-    /** How likely an unforced name and an unforced block are kept. */
-    private record Chances(RandomGenerator random, double kept, double written) {}
+    /**
+     * The probabilities that an unsynced directory change ({@code kept}) and an unsynced block
+     * ({@code written}) survive.
+     */
+    private record SurvivalOdds(RandomGenerator random, double kept, double written) {}
 
-    private void leave(
-            Path path, Folder folder, Chances chances, Map<Path, byte[]> files, Set<Path> folders) {
-        folders.add(path);
-        // In an order of their own, so that a seed always gives the same image.
-        for (var entry : folder.left(chances.random, chances.kept).entrySet()) {
+    private void collectSurvivors(
+            Path path,
+            Directory directory,
+            SurvivalOdds odds,
+            Map<Path, byte[]> files,
+            Set<Path> directories) {
+        directories.add(path);
+        // The entries are sorted, so that a seed always produces the same image.
+        for (var entry : directory.entriesAfterCrash(odds.random, odds.kept).entrySet()) {
             Path child = path.resolve(entry.getKey());
-            if (entry.getValue() instanceof CutFile file) {
+            if (entry.getValue() instanceof SimulatedFile file) {
                 files.put(
                         child,
-                        file.left(
-                                chances.random,
-                                chances.written,
-                                at -> isGarbageAllowed.test(child, at)));
+                        file.contentAfterCrash(
+                                odds.random, odds.written, at -> isGarbageAllowed.test(child, at)));
             } else {
-                leave(child, (Folder) entry.getValue(), chances, files, folders);
+                collectSurvivors(child, (Directory) entry.getValue(), odds, files, directories);
             }
         }
     }
 
-    /** Names, each of a {@link CutFile} or a folder. */
-    private final class Folder {
+    /** A simulated directory, which maps names to {@link SimulatedFile}s and directories. */
+    private final class Directory {
         private final Map<String, Object> names = new HashMap<>();
         private final Map<String, Object> durable = new HashMap<>();
         private final List<NameChange> unforced = new ArrayList<>();
 
         void add(Path path, Object node) {
             names.put(name(path), node);
-            unforced.add(new NameChange(asked, null, name(path), node));
+            unforced.add(new NameChange(operationCount, null, name(path), node));
         }
 
         void rename(Path from, Path to) {
             if (!Objects.equals(from.getParent(), to.getParent())) {
-                throw new IllegalArgumentException("from " + from + " to another folder: " + to);
+                throw new IllegalArgumentException("from " + from + " to another directory: " + to);
             }
             Object node = Objects.requireNonNull(names.remove(name(from)), from::toString);
             names.put(name(to), node);
-            unforced.add(new NameChange(asked, name(from), name(to), node));
+            unforced.add(new NameChange(operationCount, name(from), name(to), node));
         }
 
         void delete(Path path) {
             Object node = names.remove(name(path));
             if (node != null) {
-                unforced.add(new NameChange(asked, name(path), null, node));
+                unforced.add(new NameChange(operationCount, name(path), null, node));
             }
         }
 
@@ -182,26 +195,31 @@ public final class PowerCut {
             unforced.removeIf(change -> change.at < before);
         }
 
-        /** What is left of the names, each change of one kept with a probability. */
-        Map<String, Object> left(RandomGenerator random, double kept) {
-            Map<String, Object> left = new TreeMap<>(durable);
+        /**
+         * Returns the entries after a power failure, in which each unsynced change survives with
+         * the given probability.
+         */
+        Map<String, Object> entriesAfterCrash(RandomGenerator random, double kept) {
+            Map<String, Object> surviving = new TreeMap<>(durable);
             for (NameChange change : unforced) {
                 if (random.nextDouble() < kept) {
-                    change.applyTo(left);
+                    change.applyTo(surviving);
                 }
             }
-            return left;
+            return surviving;
         }
     }
 
     /**
-     * @param at how many operations had been asked before
-     * @param from null for a new name
-     * @param to null for one that was removed
+     * An unsynced change of a directory entry.
+     *
+     * @param at the number of operations recorded before this one
+     * @param from the old name, or null for a creation
+     * @param to the new name, or null for a deletion
      */
     private record NameChange(int at, @Nullable String from, @Nullable String to, Object node) {
 
-        /** Whether or not what it builds upon was lost. */
+        /** Applies this change, unless it renames or deletes an entry that was itself lost. */
         void applyTo(Map<String, Object> names) {
             if (from != null && !names.remove(from, node)) {
                 return;

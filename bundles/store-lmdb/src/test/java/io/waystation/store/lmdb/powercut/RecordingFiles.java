@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A file system in memory that records what is asked of it, can be full, and can fail. What a
- * process sees of it is what it wrote; what a power cut leaves of it is {@link PowerCut}'s matter.
- * Thread-safe.
+ * An in-memory file system that records all operations and can simulate a full disk and I/O errors.
+ * Reads see all earlier writes; {@link PowerCut} derives the effects of a power failure from the
+ * recording. Thread-safe.
  */
 public final class RecordingFiles implements JournalFiles {
     private final Map<Path, Content> files = new HashMap<>();
@@ -29,43 +29,48 @@ public final class RecordingFiles implements JournalFiles {
     private String failure = "";
 
     /**
-     * @param image what is on the disk, durably
-     * @param dropped operations that are left out without a word: a planted fault
+     * Creates a file system with the given content.
+     *
+     * @param image the initial, durable content
+     * @param dropped selects the operations to omit from the recording, in order to inject a fault
      */
     public RecordingFiles(DiskImage image, Predicate<DiskOperation> dropped) {
         this.dropped = dropped;
         image.files().forEach((path, bytes) -> files.put(path, new Content(bytes)));
     }
 
-    /** An empty disk without faults. */
+    /** Creates an empty file system without faults. */
     public RecordingFiles() {
         this(DiskImage.EMPTY, operation -> false);
     }
 
-    /** What was asked so far; the list grows with what is asked later. */
+    /** Returns the live list of recorded operations, which grows with later operations. */
     public List<DiskOperation> operations() {
         return operations;
     }
 
-    /** What a process sees now. */
+    /** Returns the current content as a process sees it, including unsynced writes. */
     public synchronized DiskImage image() {
         Map<Path, byte[]> image = new HashMap<>();
         files.forEach((path, content) -> image.put(path, content.copy()));
         return new DiskImage(Map.copyOf(image));
     }
 
-    /** The disk takes no more than this many bytes from now on. */
+    /** Sets the capacity of the disk, in bytes. */
     public synchronized void limit(long bytes) {
         bytesMax = bytes;
     }
 
-    /** Operations that throw from now on, undone; {@code message} is the error's. */
+    /**
+     * Makes matching operations fail, without any effect, with an {@code IOException} that has the
+     * given message.
+     */
     public synchronized void failOn(Predicate<DiskOperation> operation, String message) {
         failing = operation;
         failure = message;
     }
 
-    private void asked(DiskOperation operation) throws IOException {
+    private void recordOperation(DiskOperation operation) throws IOException {
         if (failing.test(operation)) {
             throw new IOException(failure);
         }
@@ -79,14 +84,14 @@ public final class RecordingFiles implements JournalFiles {
     }
 
     @Override
-    public void createFolder(Path folder) {
-        // Folders are there, durably.
+    public void createDirectory(Path directory) {
+        // This file system treats every directory as existing and durable.
     }
 
     @Override
-    public synchronized List<String> list(Path folder) {
+    public synchronized List<String> list(Path directory) {
         return files.keySet().stream()
-                .filter(path -> folder.equals(path.getParent()))
+                .filter(path -> directory.equals(path.getParent()))
                 .map(path -> path.getFileName().toString())
                 .toList();
     }
@@ -103,9 +108,9 @@ public final class RecordingFiles implements JournalFiles {
     @Override
     public synchronized JournalFile create(Path file) throws IOException {
         if (files.containsKey(file)) {
-            asked(new DiskOperation.Delete(file));
+            recordOperation(new DiskOperation.Delete(file));
         }
-        asked(new DiskOperation.Create(file));
+        recordOperation(new DiskOperation.Create(file));
         Content content = new Content(new byte[0]);
         files.put(file, content);
         return new OpenFile(file, content);
@@ -113,17 +118,17 @@ public final class RecordingFiles implements JournalFiles {
 
     @Override
     public synchronized void delete(Path file) throws IOException {
-        asked(new DiskOperation.Delete(file));
+        recordOperation(new DiskOperation.Delete(file));
         files.remove(file);
     }
 
     @Override
-    public synchronized void force(Path folder) throws IOException {
-        asked(new DiskOperation.ForceFolder(folder, operations.size()));
+    public synchronized void force(Path directory) throws IOException {
+        recordOperation(new DiskOperation.ForceDirectory(directory, operations.size()));
     }
 
     @Override
-    public synchronized long usableBytes(Path folder) {
+    public synchronized long usableBytes(Path directory) {
         return Math.max(0, bytesMax - bytesUsed());
     }
 
@@ -197,7 +202,7 @@ public final class RecordingFiles implements JournalFiles {
             if (growth > 0 && growth > bytesMax - bytesUsed()) {
                 throw new IOException("No space left on device");
             }
-            asked(new DiskOperation.Write(path, at, ByteBuffer.wrap(bytes)));
+            recordOperation(new DiskOperation.Write(path, at, ByteBuffer.wrap(bytes)));
             content.put(bytes, (int) at);
         }
 
@@ -223,7 +228,7 @@ public final class RecordingFiles implements JournalFiles {
         @Override
         public void force() throws IOException {
             synchronized (RecordingFiles.this) {
-                asked(new DiskOperation.Force(path, operations.size()));
+                recordOperation(new DiskOperation.Force(path, operations.size()));
                 if (isClosed) {
                     throw new ClosedChannelException();
                 }
@@ -234,7 +239,7 @@ public final class RecordingFiles implements JournalFiles {
         public void rename(String name) throws IOException {
             synchronized (RecordingFiles.this) {
                 Path to = path.resolveSibling(name);
-                asked(new DiskOperation.Rename(path, to));
+                recordOperation(new DiskOperation.Rename(path, to));
                 files.remove(path);
                 files.put(to, content);
                 path = to;

@@ -15,14 +15,15 @@ import java.util.Scanner;
 import java.util.Set;
 
 /**
- * Reads what {@code strace} saw of processes, one after the other on the same disk, as operations:
- * each at the moment when its call returned. A force covers what had returned when it was called.
- * For one thread.
+ * Converts the {@code strace} output of successive processes on one disk into disk operations,
+ * ordered by the time at which each call returned. An fsync covers the calls that had returned when
+ * it started. Not thread-safe.
  */
 public final class StraceLog {
 
     /**
-     * The calls that change a disk or say where the next one goes; what they are given, in full.
+     * The {@code strace} command line. It traces, with full arguments, all calls that change the
+     * disk or determine where a later call writes.
      */
     public static final List<String> COMMAND =
             List.of(
@@ -46,7 +47,10 @@ public final class StraceLog {
     private static final String UNFINISHED = " <unfinished ...>";
     private static final String RESUMED = " resumed>";
 
-    /** Stands behind the arguments of a call whose thread lived to see its end. */
+    /**
+     * The separator before the result. It appears only if the call returned before its thread
+     * ended.
+     */
     private static final String RETURNED = " = ";
 
     private final Path disk;
@@ -54,28 +58,32 @@ public final class StraceLog {
     private final List<DiskOperation> operations = new ArrayList<>();
     private final Set<Path> files = new HashSet<>();
     private final Map<Integer, OpenFile> open = new HashMap<>();
-    private final Map<String, Begun> begun = new HashMap<>();
-    private final StringBuilder noted = new StringBuilder();
+    private final Map<String, PendingCall> pending = new HashMap<>();
+    private final StringBuilder noteBuffer = new StringBuilder();
 
-    /** A call that has not returned. */
-    private record Begun(String text, int asked) {}
+    /** A system call that has started but not yet returned. */
+    private record PendingCall(String text, int startedAt) {}
 
-    /** What a number of a process stands for; its path follows a rename. */
+    /** The file behind a file descriptor. Its path is updated when the file is renamed. */
     private static final class OpenFile {
         private Path path;
-        private final boolean isThrough;
+        private final boolean isWriteThrough;
         private long offset;
         private boolean isDeleted;
 
-        OpenFile(Path path, boolean isThrough) {
+        OpenFile(Path path, boolean isWriteThrough) {
             this.path = path;
-            this.isThrough = isThrough;
+            this.isWriteThrough = isWriteThrough;
         }
     }
 
     /**
-     * @param disk the folder below which everything counts; all of {@code image} is below it
-     * @param notes a file elsewhere: each line written to it is a {@link DiskOperation.Note}
+     * Creates a parser.
+     *
+     * @param disk the directory whose operations are recorded; it contains all files of {@code
+     *     image}
+     * @param notes a file outside that directory; each line written to it becomes a {@link
+     *     DiskOperation.Note}
      */
     public StraceLog(Path disk, Path notes, DiskImage image) {
         this.disk = disk;
@@ -83,7 +91,10 @@ public final class StraceLog {
         files.addAll(image.files().keySet());
     }
 
-    /** Whether processes can be recorded here; else why not. */
+    /**
+     * Returns the reason why {@code strace} cannot be used on this machine, or an empty string if
+     * it can.
+     */
     public static String whyNot() throws InterruptedException {
         String problem = probe();
         if (!problem.isEmpty() && Boolean.parseBoolean(System.getenv("CI"))) {
@@ -98,9 +109,9 @@ public final class StraceLog {
                     new ProcessBuilder("strace", "-f", "-o", "/dev/null", "true")
                             .redirectErrorStream(true)
                             .start();
-            String said =
+            String output =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.waitFor() == 0 ? "" : "strace cannot trace: " + said.strip();
+            return process.waitFor() == 0 ? "" : "strace cannot trace: " + output.strip();
         } catch (IOException absent) {
             return "no strace: " + absent.getMessage();
         }
@@ -110,10 +121,10 @@ public final class StraceLog {
         return operations;
     }
 
-    /** Reads what one process and its threads did. */
+    /** Reads the trace of one process, including all its threads. */
     public void read(Path trace) throws IOException {
         open.clear();
-        begun.clear();
+        pending.clear();
         try (BufferedReader lines = Files.newBufferedReader(trace, StandardCharsets.ISO_8859_1)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 read(line);
@@ -126,25 +137,26 @@ public final class StraceLog {
         String thread = line.substring(0, space);
         String call = line.substring(space).stripLeading();
         if (call.startsWith(CLOSE)) {
-            // Its number is free as soon as it is called.
+            // A file descriptor can be reused as soon as close is called, even before it returns.
             open.remove(new Scanner(call.substring(CLOSE.length())).useDelimiter("\\D+").nextInt());
         } else if (call.startsWith("<...")) {
             String rest = call.substring(call.indexOf(RESUMED) + RESUMED.length());
-            // A thread that ends with its process is told to go on, and never does.
-            Begun first = rest.contains(RETURNED) ? begun.remove(thread) : null;
+            // A thread that exits with its process is logged as resumed, but its call has no
+            // result.
+            PendingCall first = rest.contains(RETURNED) ? pending.remove(thread) : null;
             if (first != null) {
-                happen(SystemCall.parse(first.text + rest), first.asked);
+                handle(SystemCall.parse(first.text + rest), first.startedAt);
             }
         } else if (call.endsWith(UNFINISHED)) {
             String text = call.substring(0, call.length() - UNFINISHED.length());
-            begun.put(thread, new Begun(text, operations.size()));
+            pending.put(thread, new PendingCall(text, operations.size()));
         } else if (call.contains(RETURNED)) {
-            happen(SystemCall.parse(call), operations.size());
+            handle(SystemCall.parse(call), operations.size());
         }
-        // What else there is tells of a thread's end, or of a call that its end cut short.
+        // Any other line reports a thread's exit, or a call that the exit interrupted.
     }
 
-    private void happen(SystemCall call, int asked) {
+    private void handle(SystemCall call, int startedAt) {
         if (call.result() < 0) {
             return;
         }
@@ -154,31 +166,34 @@ public final class StraceLog {
             case "lseek" -> seek(call);
             case "write", "writev" -> writeNext(call);
             case "pwrite64", "pwritev" -> write(call, call.lastNumber());
-            case "fsync", "fdatasync" -> force(call, asked);
+            case "fsync", "fdatasync" -> force(call, startedAt);
             case "ftruncate" -> truncate(call);
-            case "mkdir", "mkdirat" -> makeFolder(call);
+            case "mkdir", "mkdirat" -> createDirectory(call);
             case "unlink", "unlinkat", "rmdir" -> delete(call);
             case "rename", "renameat", "renameat2" -> rename(call);
-            default -> refuse(call);
+            default -> rejectUnsupported(call);
         }
     }
 
-    /** A path below the disk, or the file of notes; else null. */
-    private Path known(SystemCall call, int string) {
+    /**
+     * Returns a path argument if it is below the disk's directory or is the notes file, and
+     * otherwise the root path.
+     */
+    private Path trackedPath(SystemCall call, int string) {
         String text = call.string(string);
         boolean isRelative = !text.startsWith("/");
         Path path = Path.of(isRelative ? "/" : text);
         return path.startsWith(disk) || path.equals(notes) ? path : Path.of("/");
     }
 
-    private static boolean isKnown(Path path) {
+    private static boolean isTracked(Path path) {
         return path.getNameCount() > 0;
     }
 
     private void open(SystemCall call) {
-        Path path = known(call, 0);
+        Path path = trackedPath(call, 0);
         open.remove((int) call.result());
-        if (!isKnown(path)) {
+        if (!isTracked(path)) {
             return;
         }
         OpenFile file = new OpenFile(path, call.hasFlag("O_DSYNC") || call.hasFlag("O_SYNC"));
@@ -220,10 +235,10 @@ public final class StraceLog {
     }
 
     private void note(String text) {
-        noted.append(text);
-        for (int end = noted.indexOf("\n"); end >= 0; end = noted.indexOf("\n")) {
-            operations.add(new DiskOperation.Note(notes, noted.substring(0, end)));
-            noted.delete(0, end + 1);
+        noteBuffer.append(text);
+        for (int end = noteBuffer.indexOf("\n"); end >= 0; end = noteBuffer.indexOf("\n")) {
+            operations.add(new DiskOperation.Note(notes, noteBuffer.substring(0, end)));
+            noteBuffer.delete(0, end + 1);
         }
     }
 
@@ -235,18 +250,18 @@ public final class StraceLog {
         ByteBuffer bytes = ByteBuffer.wrap(call.bytes(), 0, (int) call.result()).slice();
         DiskOperation.Write write = new DiskOperation.Write(file.path, at, bytes);
         operations.add(write);
-        if (file.isThrough) {
+        if (file.isWriteThrough) {
             operations.add(new DiskOperation.ForceWrite(write));
         }
     }
 
-    private void force(SystemCall call, int asked) {
+    private void force(SystemCall call, int startedAt) {
         OpenFile file = open.get(call.number(0));
         if (file != null && !file.isDeleted) {
             operations.add(
                     files.contains(file.path)
-                            ? new DiskOperation.Force(file.path, asked)
-                            : new DiskOperation.ForceFolder(file.path, asked));
+                            ? new DiskOperation.Force(file.path, startedAt)
+                            : new DiskOperation.ForceDirectory(file.path, startedAt));
         }
     }
 
@@ -257,30 +272,32 @@ public final class StraceLog {
         }
     }
 
-    private void makeFolder(SystemCall call) {
-        Path path = known(call, 0);
-        if (isKnown(path)) {
-            operations.add(new DiskOperation.CreateFolder(path));
+    private void createDirectory(SystemCall call) {
+        Path path = trackedPath(call, 0);
+        if (isTracked(path)) {
+            operations.add(new DiskOperation.CreateDirectory(path));
         }
     }
 
     private void delete(SystemCall call) {
-        Path path = known(call, 0);
-        if (isKnown(path)) {
+        Path path = trackedPath(call, 0);
+        if (isTracked(path)) {
             operations.add(new DiskOperation.Delete(path));
             files.remove(path);
-            open.values().stream().filter(file -> file.path.equals(path)).forEach(this::forget);
+            open.values().stream()
+                    .filter(file -> file.path.equals(path))
+                    .forEach(this::markDeleted);
         }
     }
 
-    private void forget(OpenFile file) {
+    private void markDeleted(OpenFile file) {
         file.isDeleted = true;
     }
 
     private void rename(SystemCall call) {
-        Path from = known(call, 0);
-        Path to = known(call, 1);
-        if (!isKnown(from)) {
+        Path from = trackedPath(call, 0);
+        Path to = trackedPath(call, 1);
+        if (!isTracked(from)) {
             return;
         }
         operations.add(new DiskOperation.Rename(from, to));
@@ -297,9 +314,9 @@ public final class StraceLog {
         return path.startsWith(from) ? to.resolve(from.relativize(path)).normalize() : path;
     }
 
-    /** What the model of a disk knows nothing of must not be asked of its files. */
-    private void refuse(SystemCall call) {
-        boolean isOurs =
+    /** Fails if a system call that the disk model does not support touches a recorded file. */
+    private void rejectUnsupported(SystemCall call) {
+        boolean touchesDisk =
                 call.name().equals("msync")
                         || open.containsKey(call.number(0))
                         || call.strings().stream()
@@ -307,7 +324,7 @@ public final class StraceLog {
                                         bytes ->
                                                 new String(bytes, StandardCharsets.UTF_8)
                                                         .startsWith(disk.toString()));
-        if (isOurs) {
+        if (touchesDisk) {
             throw new IllegalStateException("not understood: " + call.name() + call.text());
         }
     }

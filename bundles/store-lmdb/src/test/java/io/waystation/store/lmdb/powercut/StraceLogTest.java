@@ -10,19 +10,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** How {@code strace} writes what a process does, and how it writes that the process ends. */
+/**
+ * Tests the parsing of {@code strace} output, including calls that are interleaved or interrupted
+ * by a process exit.
+ */
 final class StraceLogTest {
     private static final Path DISK = Path.of("/disk");
     private static final Path FILE = Path.of("/disk/f");
 
-    private final Path folder;
+    private final Path directory;
 
-    StraceLogTest(@TempDir Path folder) {
-        this.folder = folder;
+    StraceLogTest(@TempDir Path directory) {
+        this.directory = directory;
     }
 
     @Test
-    void aCallCountsWhenItReturnsAndCoversWhatHadReturnedWhenItBegan() throws IOException {
+    void ordersCallsByReturnAndLimitsFsyncToEarlierCalls() throws IOException {
         assertEquals(
                 List.of(
                         new DiskOperation.Create(FILE),
@@ -36,7 +39,7 @@ final class StraceLogTest {
     }
 
     @Test
-    void aCallThatItsThreadDidNotSeeTheEndOfIsNone() throws IOException {
+    void ignoresCallsThatNeverReturn() throws IOException {
         assertEquals(
                 List.of(new DiskOperation.Create(FILE)),
                 read(
@@ -53,7 +56,7 @@ final class StraceLogTest {
     }
 
     @Test
-    void aNumberIsFreeAsSoonAsItsCloseIsCalled() throws IOException {
+    void releasesDescriptorWhenCloseStarts() throws IOException {
         for (String rest : List.of(") = 0", " <unfinished ...>", " <detached ...>")) {
             assertEquals(
                     List.of(new DiskOperation.Create(FILE)),
@@ -62,12 +65,12 @@ final class StraceLogTest {
     }
 
     private List<DiskOperation> read(String... lines) throws IOException {
-        StraceLog log = new StraceLog(DISK, folder.resolve("notes"), DiskImage.EMPTY);
-        log.read(Files.write(folder.resolve("trace"), List.of(lines)));
+        StraceLog log = new StraceLog(DISK, directory.resolve("notes"), DiskImage.EMPTY);
+        log.read(Files.write(directory.resolve("trace"), List.of(lines)));
         return log.operations();
     }
 
-    /** Number 7, of a new file. */
+    /** Returns a trace line that creates a file with descriptor 7. */
     private static String open() {
         StringBuilder name = new StringBuilder();
         FILE.toString().chars().forEach(c -> name.append("\\x%02x".formatted(c)));

@@ -7,11 +7,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A line of {@code strace -xx}, without the thread.
+ * A parsed line of {@code strace -xx} output, without the thread id.
  *
- * @param strings all that stood in quotes, also in the vectors of a gathering write
- * @param words the other arguments, without vectors
- * @param text of words and strings, for a message
+ * @param strings all quoted arguments, including those in the vectors of a gathering write
+ * @param words the other arguments, excluding vectors
+ * @param text the start of the argument list, for error messages
  */
 record SystemCall(String name, List<byte[]> strings, List<String> words, long result, String text) {
     private static final int TEXT_MAX = 200;
@@ -68,7 +68,7 @@ record SystemCall(String name, List<byte[]> strings, List<String> words, long re
         return bytes;
     }
 
-    /** What stands behind "= "; -1 when the call never returned. */
+    /** Parses the result after "= ", or returns -1 if the call never returned. */
     private static long result(String line, int from) {
         int at = line.indexOf("= ", from) + 2;
         int end = line.indexOf(' ', at);
@@ -76,7 +76,7 @@ record SystemCall(String name, List<byte[]> strings, List<String> words, long re
         return number.startsWith("?") ? -1 : Long.decode(number);
     }
 
-    /** A word that is a small number: of an open file. */
+    /** Returns an argument as a file descriptor, or -1 if it is not a number. */
     int number(int word) {
         return words.isEmpty() || !Character.isDigit(words.get(word).charAt(0))
                 ? -1
@@ -91,7 +91,7 @@ record SystemCall(String name, List<byte[]> strings, List<String> words, long re
         return new String(strings.get(index), StandardCharsets.UTF_8);
     }
 
-    /** All strings, one behind the other. */
+    /** Returns the concatenation of all quoted arguments. */
     byte[] bytes() {
         if (strings.size() == 1) {
             return strings.getFirst();

@@ -1,4 +1,7 @@
-/** A disk that remembers what was asked of it, and what a power cut can leave of that. */
+/**
+ * Test support that records file system operations and simulates the disk states that a power
+ * failure can leave.
+ */
 @NullMarked
 package io.waystation.store.lmdb.powercut;
 

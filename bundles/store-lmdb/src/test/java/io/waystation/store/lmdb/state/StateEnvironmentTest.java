@@ -14,30 +14,31 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** LMDB forbids two open handles on one environment in a process. */
+/** Tests that reopening never maps an environment twice, which LMDB forbids within one process. */
 final class StateEnvironmentTest {
     @Test
     void reopeningWaitsUntilTheOldEnvironmentIsClosed(@TempDir Path directory) throws Exception {
-        Path folder = directory.resolve("state");
-        StateEnvironment state = StateEnvironment.open(folder, 1 << 20, StoreHealth.ofCopy());
+        Path stateDirectory = directory.resolve("state");
+        StateEnvironment state =
+                StateEnvironment.open(stateDirectory, 1 << 20, StoreHealth.ofCopy());
         Thread reopening = new Thread(state::reopen);
         try (ReadView unused = state.read()) {
             reopening.start();
             while (reopening.isAlive() && reopening.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
             }
-            assertEquals(1, mappings(folder));
+            assertEquals(1, mappings(stateDirectory));
         }
         reopening.join();
-        state.describe(new StateMeta(new StoredEnd(1, 2, 3), 0, false));
+        state.writeMeta(new StateMeta(new StoredEnd(1, 2, 3), 0, false));
         assertNotEquals(StateMeta.EMPTY, state.meta());
-        assertEquals(1, mappings(folder));
+        assertEquals(1, mappings(stateDirectory));
         state.close();
-        assertEquals(0, mappings(folder));
+        assertEquals(0, mappings(stateDirectory));
     }
 
-    private static long mappings(Path folder) throws IOException {
-        String file = folder.toRealPath().resolve("data.mdb").toString();
+    private static long mappings(Path stateDirectory) throws IOException {
+        String file = stateDirectory.toRealPath().resolve("data.mdb").toString();
         return Files.readAllLines(Path.of("/proc/self/maps")).stream()
                 .filter(line -> line.endsWith(file))
                 .count();

@@ -16,20 +16,21 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads frames while others append, truncate and recycle. Takes no lock: a frame that is not what
- * was written is damage only if the log still has it there. Thread-safe.
+ * Reads frames without locking while other threads append, truncate and recycle. A frame that fails
+ * validation counts as damage only if the log still has it at the same place afterwards.
+ * Thread-safe.
  */
-final class LogReader {
-    private static final String NOT_THERE = "the frame has changed since it was written";
+final class JournalReader {
+    private static final String FRAME_CHANGED = "the frame has changed since it was written";
 
     private final LiveFiles live;
 
-    LogReader(LiveFiles live) {
+    JournalReader(LiveFiles live) {
         this.live = live;
     }
 
     @Nullable LogFrame read(long index) {
-        LiveFile file = holding(index);
+        LiveFile file = fileOf(index);
         if (file == null) {
             return null;
         }
@@ -46,19 +47,20 @@ final class LogReader {
         if (!isStillAt(file, offset, index)) {
             return null;
         }
-        WaystationException damage = Damage.at(file.file.path(), offset, index, NOT_THERE);
+        WaystationException damage =
+                JournalErrors.damagedAt(file.file.path(), offset, index, FRAME_CHANGED);
         if (failure != null) {
             damage.addSuppressed(failure);
         }
         throw damage;
     }
 
-    private @Nullable LiveFile holding(long index) {
-        return index > live.bounds().lastIndex() ? null : live.holding(index);
+    private @Nullable LiveFile fileOf(long index) {
+        return index > live.bounds().lastIndex() ? null : live.fileOf(index);
     }
 
     private boolean isStillAt(LiveFile file, long offset, long index) {
-        return holding(index) == file && file.offsetOf(index) == offset;
+        return fileOf(index) == file && file.offsetOf(index) == offset;
     }
 
     private static @Nullable LogFrame read(LiveFile file, long offset, long index)
@@ -84,8 +86,8 @@ final class LogReader {
     }
 
     long indexOf(long position) {
-        LogBounds now = live.bounds();
-        return position < now.startPosition() || position >= now.endPosition()
+        LogBounds bounds = live.bounds();
+        return position < bounds.startPosition() || position >= bounds.endPosition()
                 ? -1
                 : live.indexAt(position);
     }
@@ -95,7 +97,7 @@ final class LogReader {
         FrameReader reader = new FrameReader();
         LiveFile open = null;
         for (long i = index; i <= last; i++) {
-            LiveFile file = holding(i);
+            LiveFile file = fileOf(i);
             Check.input(file != null, "index %s is not in the journal", i);
             try {
                 if (Objects.requireNonNull(file) != open) {
@@ -104,7 +106,7 @@ final class LogReader {
                 }
                 visitor.accept(readNext(reader, file, i));
             } catch (IOException e) {
-                throw Damage.failed("reading", file.file.path(), e);
+                throw JournalErrors.failed("reading", file.file.path(), e);
             }
         }
     }
@@ -118,6 +120,6 @@ final class LogReader {
             return logFrame(frame, reader.payload(frame, offset));
         }
         Check.input(isStillAt(file, offset, index), "index %s is no longer in the journal", index);
-        throw Damage.at(file.file.path(), offset, index, NOT_THERE);
+        throw JournalErrors.damagedAt(file.file.path(), offset, index, FRAME_CHANGED);
     }
 }

@@ -3,45 +3,46 @@ package io.waystation.store.lmdb;
 import java.util.List;
 
 /**
- * What a store must hold if the power goes now, by the notes of its run so far.
+ * Derives from the events of a run what its store must contain if the power fails now. The events
+ * are:
  *
  * <pre>
- * open INDEX      the log ended there, and everything up to it is durable
- * append COUNT    frames are about to be appended
- * written INDEX   survives the process
- * durable INDEX   survives a power cut
- * truncate INDEX  what is behind it is about to go
- * truncated INDEX
- * reset INDEX POSITION  everything is about to go, the log starts anew there
- * resetted
- * power cut
+ * open INDEX            the recovered log ends at INDEX and is durable
+ * append COUNT          COUNT frames are about to be appended
+ * written INDEX         frames up to INDEX survive a process crash
+ * durable INDEX         frames up to INDEX survive a power failure
+ * truncate INDEX        frames after INDEX are about to be removed
+ * truncated INDEX       the truncation is complete
+ * reset INDEX POSITION  the log is about to be emptied and to restart there
+ * resetted              the reset is complete
+ * power cut             the power has failed
  * </pre>
  */
-final class CutTruth {
+final class PowerCutOracle {
     private static final long NONE = -1;
 
-    private final CutScript script;
+    private final PowerCutScript script;
     private long durableIndex;
     private long writtenIndex;
     private long resetIndex = NONE;
     private long resetPosition = NONE;
 
-    CutTruth(long seed) {
-        this(new CutScript(seed));
+    PowerCutOracle(long seed) {
+        this(new PowerCutScript(seed));
     }
 
-    private CutTruth(CutScript script) {
+    private PowerCutOracle(PowerCutScript script) {
         this.script = script;
     }
 
-    static CutTruth of(long seed, List<String> notes) {
-        CutTruth truth = new CutTruth(seed);
-        notes.forEach(truth::note);
-        return truth;
+    static PowerCutOracle of(long seed, List<String> events) {
+        PowerCutOracle oracle = new PowerCutOracle(seed);
+        events.forEach(oracle::onEvent);
+        return oracle;
     }
 
-    CutTruth copy() {
-        CutTruth copy = new CutTruth(script.copy());
+    PowerCutOracle copy() {
+        PowerCutOracle copy = new PowerCutOracle(script.copy());
         copy.durableIndex = durableIndex;
         copy.writtenIndex = writtenIndex;
         copy.resetIndex = resetIndex;
@@ -49,23 +50,23 @@ final class CutTruth {
         return copy;
     }
 
-    void note(String note) {
-        String[] words = note.split(" ", -1);
-        long number = words.length > 1 && !note.equals("power cut") ? Long.parseLong(words[1]) : 0;
+    void onEvent(String event) {
+        String[] words = event.split(" ", -1);
+        long number = words.length > 1 && !event.equals("power cut") ? Long.parseLong(words[1]) : 0;
         switch (words[0]) {
             case "open" -> open(number);
             case "append" -> script.next((int) number);
             case "written" -> writtenIndex = number;
             case "durable" -> durableIndex = number;
             case "truncate" -> lower(number);
-            case "truncated" -> script.cut(number);
+            case "truncated" -> script.truncate(number);
             case "reset" -> {
                 resetIndex = number;
                 resetPosition = Long.parseLong(words[2]);
             }
             case "resetted" -> reset();
             case "power" -> writtenIndex = durableIndex;
-            default -> throw new IllegalArgumentException(note);
+            default -> throw new IllegalArgumentException(event);
         }
     }
 
@@ -76,7 +77,7 @@ final class CutTruth {
                     "ends at %d, not between %d and %d"
                             .formatted(lastIndex, least, script.lastIndex()));
         }
-        script.cut(lastIndex);
+        script.truncate(lastIndex);
         durableIndex = lastIndex;
         writtenIndex = lastIndex;
     }
@@ -86,7 +87,7 @@ final class CutTruth {
         writtenIndex = Math.min(writtenIndex, index);
     }
 
-    /** The reset that was begun has happened. */
+    /** Records that the pending reset has taken effect. */
     void reset() {
         script.reset(resetIndex, resetPosition);
         durableIndex = resetIndex - 1;
@@ -95,12 +96,12 @@ final class CutTruth {
         resetPosition = NONE;
     }
 
-    /** Whether a log that ends here is one whose reset, begun and not noted as done, happened. */
+    /** Returns whether a log with this end position shows that a pending reset has taken effect. */
     boolean isResetTo(long endPosition) {
         return resetPosition == endPosition;
     }
 
-    CutScript script() {
+    PowerCutScript script() {
         return script;
     }
 

@@ -17,26 +17,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Feeds a store as its group's writer does: builds records, appends them, applies them. */
-final class Feed {
+/** Writes to a store as the broker does: builds records, appends them and applies them. */
+final class StoreFeeder {
     private final GroupStore store;
     private final BatchBuilder builder = new BatchBuilder(64 << 10);
     private final StateChanges changes = new StateChanges();
     private final Map<Long, Long> nextOffsets = new HashMap<>();
     private Term term = Term.of(0, 0, 1);
     private long nowMs = 1_000_000;
-    private boolean isBegun;
+    private boolean isRecordOpen;
 
-    Feed(GroupStore store) {
+    StoreFeeder(GroupStore store) {
         this.store = store;
     }
 
-    Feed at(long timeMs) {
+    StoreFeeder at(long timeMs) {
         nowMs = timeMs;
         return this;
     }
 
-    Feed term(Term newTerm) {
+    StoreFeeder term(Term newTerm) {
         term = newTerm;
         return this;
     }
@@ -73,34 +73,34 @@ final class Feed {
         return message(queue, 0, bytes(body), keys);
     }
 
-    /** Begins a record that leaves a hole in the log, and in all queues. */
-    Feed hole(long position) {
+    /** Starts a record at a later position, which leaves a gap in the log and in all queues. */
+    StoreFeeder gap(long position) {
         builder.begin(position, nowMs);
-        isBegun = true;
+        isRecordOpen = true;
         ByteBuffer unused = builder.beginEntry(EntryKind.HOLE, 1, 0);
         builder.endEntry();
         nextOffsets.clear();
         return this;
     }
 
-    /** Leaves a hole in a queue. */
-    Feed skipOffsets(long queue, int count) {
+    /** Leaves an offset gap in a queue. */
+    StoreFeeder skipOffsets(long queue, int count) {
         nextOffsets.merge(queue, store.queue(queue).nextOffset() + count, (was, is) -> was + count);
         return this;
     }
 
-    Feed put(String key, String value) {
+    StoreFeeder put(String key, String value) {
         changes.put(bytes(key).array(), bytes(value).array());
         return this;
     }
 
-    /** A key that is not there. */
-    Feed putNew(String key, String value) {
+    /** Puts a key that is known not to exist in the state. */
+    StoreFeeder putNew(String key, String value) {
         changes.putNew(bytes(key).array(), bytes(value).array());
         return this;
     }
 
-    Feed delete(String key) {
+    StoreFeeder delete(String key) {
         changes.delete(bytes(key).array());
         return this;
     }
@@ -110,29 +110,29 @@ final class Feed {
     }
 
     private void begin() {
-        if (!isBegun) {
+        if (!isRecordOpen) {
             builder.begin(store.log().bounds().endPosition(), nowMs);
-            isBegun = true;
+            isRecordOpen = true;
         }
     }
 
-    /** Ends the record as a frame, not appended yet. Its payload is a copy. */
+    /** Finishes the record and returns a frame with a copy of it, without appending the frame. */
     LogFrame frame() {
         begin();
-        isBegun = false;
+        isRecordOpen = false;
         ByteBuffer bytes = builder.finish().bytes();
         ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
         return new LogFrame(store.log().bounds().lastIndex() + 1, term, FrameKind.RECORD, copy);
     }
 
-    /** Ends the record and appends it, as soon as there is room. */
+    /** Finishes the record and appends it, waiting for space in the journal if necessary. */
     LogFrame append() {
         LogFrame frame = frame();
-        CutWriter.append(store, List.of(frame), () -> {});
+        PowerCutWriter.append(store, List.of(frame), () -> {});
         return frame;
     }
 
-    /** Ends the record, appends and applies it with the changes of state put before. */
+    /** Finishes the record, appends it, and applies it together with the pending state changes. */
     void commit() {
         apply(append());
     }
@@ -151,8 +151,8 @@ final class Feed {
         changes.clear();
     }
 
-    /** Applies what the log holds behind the applied index, as an owner does after opening. */
-    static void applyRest(GroupStore store) {
+    /** Applies the frames after the applied index, as the broker does after opening a store. */
+    static void applyRemaining(GroupStore store) {
         StateChanges none = new StateChanges();
         for (long index = store.appliedIndex() + 1;
                 index <= store.log().bounds().lastIndex();

@@ -6,16 +6,27 @@ import io.waystation.store.lmdb.powercut.DiskOperation;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 
-/** A safeguard that is left out of a recorded run, or of the store that is opened after it. */
-enum CutFault {
+/**
+ * A safeguard that is omitted from a recorded run or from the store that is opened afterwards, to
+ * prove that the test detects its absence.
+ */
+enum OmittedSafeguard {
     NONE,
-    /** Frames are called durable when they were only written. */
+    /**
+     * Omits the journal's fsync, so frames are reported as durable when they have only been
+     * written.
+     */
     FORCE_OF_JOURNAL,
-    /** The journal goes on in a file whose name is not durable. */
+    /**
+     * Omits the fsync of the journal's directory, so the journal continues in a file whose name is
+     * not durable.
+     */
     FORCE_OF_JOURNAL_FOLDER,
-    /** The state says that segments hold what they may lose. */
+    /** Omits LMDB's fsync, so the state can refer to data that the segments may lose. */
     FORCE_OF_LMDB,
-    /** A commit of LMDB is not durable when it returns. */
+    /**
+     * Omits the synchronous write of LMDB's meta page, so a commit is not durable when it returns.
+     */
     WRITE_THROUGH_OF_LMDB_META,
     FORCE_OF_SEGMENT_FOLDER,
     FORCE_OF_GROUP_FOLDER,
@@ -24,16 +35,16 @@ enum CutFault {
     Predicate<DiskOperation> dropped() {
         return switch (this) {
             case NONE, CHAIN -> operation -> false;
-            case FORCE_OF_JOURNAL -> CutFault::isForceOfFrames;
-            case FORCE_OF_JOURNAL_FOLDER -> operation -> isForceOfFolder(operation, "journal");
+            case FORCE_OF_JOURNAL -> OmittedSafeguard::isJournalFsync;
+            case FORCE_OF_JOURNAL_FOLDER -> operation -> isDirectoryFsync(operation, "journal");
             case FORCE_OF_LMDB ->
                     operation ->
                             operation instanceof DiskOperation.Force
                                     && operation.path().endsWith("data.mdb");
             case WRITE_THROUGH_OF_LMDB_META ->
                     operation -> operation instanceof DiskOperation.ForceWrite;
-            case FORCE_OF_SEGMENT_FOLDER -> operation -> isForceOfFolder(operation, "segments");
-            case FORCE_OF_GROUP_FOLDER -> operation -> isForceOfFolder(operation, "cut");
+            case FORCE_OF_SEGMENT_FOLDER -> operation -> isDirectoryFsync(operation, "segments");
+            case FORCE_OF_GROUP_FOLDER -> operation -> isDirectoryFsync(operation, "cut");
         };
     }
 
@@ -41,18 +52,18 @@ enum CutFault {
         return this == CHAIN ? Unchained::open : LmdbGroupStore.JOURNAL_ON_DISK;
     }
 
-    /** Whether what is left can make LMDB crash its process. */
-    boolean isDangerous() {
+    /** Returns whether the resulting disk image can make LMDB crash the process. */
+    boolean canCrashProcess() {
         return this == FORCE_OF_LMDB;
     }
 
-    private static boolean isForceOfFrames(DiskOperation operation) {
+    private static boolean isJournalFsync(DiskOperation operation) {
         return operation instanceof DiskOperation.Force
                 && name(operation.path()).startsWith("journal-");
     }
 
-    private static boolean isForceOfFolder(DiskOperation operation, String name) {
-        return operation instanceof DiskOperation.ForceFolder
+    private static boolean isDirectoryFsync(DiskOperation operation, String name) {
+        return operation instanceof DiskOperation.ForceDirectory
                 && name(operation.path()).equals(name);
     }
 

@@ -14,39 +14,41 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/** Reads of a store in short. */
-final class Reads {
+/** Convenience methods that read from a store and return plain collections and strings. */
+final class StoreReads {
     static final IntPredicate ALL_TAGS = tags -> true;
     private static final Limits WIDE = new Limits(7, 1 << 20, 1000);
 
-    private Reads() {}
+    private StoreReads() {}
 
-    /** All messages of a queue from an offset on, as {@code offset=body}. */
+    /** Returns all messages of a queue from the given offset, each as {@code offset=body}. */
     static List<String> queue(GroupStore store, long queue, long from) {
         QueueIndex index = store.queue(queue);
         List<String> found = new ArrayList<>();
-        long at = from;
-        while (at < index.nextOffset()) {
+        long nextOffset = from;
+        while (nextOffset < index.nextOffset()) {
             QueueRead read =
                     index.read(
-                            at,
+                            nextOffset,
                             WIDE,
                             ALL_TAGS,
-                            (offset, message) -> found.add(offset + "=" + Feed.text(message)));
-            if (read.nextOffset() <= at) {
-                throw new AssertionError("no progress at offset " + at);
+                            (offset, message) ->
+                                    found.add(offset + "=" + StoreFeeder.text(message)));
+            if (read.nextOffset() <= nextOffset) {
+                throw new AssertionError("no progress at offset " + nextOffset);
             }
-            at = read.nextOffset();
+            nextOffset = read.nextOffset();
         }
         return found;
     }
 
-    /** The message at a position, or null. */
+    /** Returns the body of the message at a position, or null if there is none. */
     static @Nullable String at(GroupStore store, long position) {
         List<String> found = new ArrayList<>();
-        boolean isThere =
-                store.finder().at(position, (offset, message) -> found.add(Feed.text(message)));
-        return isThere ? found.getFirst() : null;
+        boolean exists =
+                store.finder()
+                        .at(position, (offset, message) -> found.add(StoreFeeder.text(message)));
+        return exists ? found.getFirst() : null;
     }
 
     static List<Long> key(GroupStore store, long key, long fromMs, long toMs) {
@@ -60,7 +62,10 @@ final class Reads {
         return value == null ? null : new String(value, StandardCharsets.UTF_8);
     }
 
-    /** All state with a prefix, in the order it was shown. */
+    /**
+     * Returns all state entries with a key prefix, and asserts that the scan visits them in key
+     * order.
+     */
     static Map<String, String> states(GroupStore store, String prefix) {
         TreeMap<String, String> found = new TreeMap<>();
         byte[] start = prefix.getBytes(StandardCharsets.UTF_8);

@@ -15,46 +15,47 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Opens a journal: first reads everything and changes nothing, then makes what it found the start
- * of a new life. For one thread, once.
+ * Opens a journal in two phases: it first reads and validates all files without changing anything,
+ * and then starts a new incarnation at the recovered end of the log. An instance is used once, by
+ * one thread.
  */
-final class Opening {
-    private static final Logger LOG = LoggerFactory.getLogger(Opening.class);
+final class JournalLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalLoader.class);
     private static final long FIRST_SEQUENCE = 1;
 
-    final Path folder;
+    final Path directory;
     final JournalFiles files;
     final JournalSettings settings;
     final ChainRule rule;
     final FilePool pool;
     final MetaFiles meta;
 
-    /** The files of the log, once this has run. */
+    /** The live files of the log, set by {@link #run}. */
     final List<LiveFile> live = new ArrayList<>();
 
-    /** The end of the log, once this has run. */
-    Tail tail = new Tail();
+    /** The end of the log, set by {@link #run}. */
+    LogEnd tail = new LogEnd();
 
-    /** Files with a live name that are not part of the log, in order. */
-    private final List<JournalFile> dead = new ArrayList<>();
+    /** The files that are named like live files but are not part of the log, in sequence order. */
+    private final List<JournalFile> stale = new ArrayList<>();
 
-    private final SortedMap<Long, JournalFile> named = new TreeMap<>();
+    private final SortedMap<Long, JournalFile> filesBySequence = new TreeMap<>();
     private final List<String> spares = new ArrayList<>();
     private final List<String> unfinished = new ArrayList<>();
     private @Nullable StartFile startFile;
 
-    Opening(
-            Path folder,
+    JournalLoader(
+            Path directory,
             JournalFiles files,
             JournalSettings settings,
             Executor background,
             ChainRule rule) {
-        this.folder = folder;
+        this.directory = directory;
         this.files = files;
         this.settings = settings;
         this.rule = rule;
-        this.pool = new FilePool(folder, files, settings, background);
-        this.meta = new MetaFiles(folder, files);
+        this.pool = new FilePool(directory, files, settings, background);
+        this.meta = new MetaFiles(directory, files);
     }
 
     StartFile startFile() {
@@ -62,17 +63,17 @@ final class Opening {
     }
 
     void run() throws IOException {
-        files.createFolder(folder);
-        look();
+        files.createDirectory(directory);
+        scanDirectory();
         boolean isNew = startFile == null || startFile.get().firstSequence() == 0;
         if (isNew) {
-            dead.addAll(named.values());
+            stale.addAll(filesBySequence.values());
         } else {
             recover(startFile().get());
         }
-        // Nothing was changed up to here.
+        // All validation is complete, so the directory may be modified from here on.
         for (String name : unfinished) {
-            files.delete(folder.resolve(name));
+            files.delete(directory.resolve(name));
         }
         for (String name : spares) {
             pool.adopt(name);
@@ -80,13 +81,13 @@ final class Opening {
         if (isNew) {
             create();
         } else {
-            settle(startFile().get());
+            startIncarnation(startFile().get());
         }
     }
 
-    private void look() throws IOException {
+    private void scanDirectory() throws IOException {
         boolean hasStart = false;
-        for (String name : files.list(folder)) {
+        for (String name : files.list(directory)) {
             if (name.equals(FileNames.START)) {
                 hasStart = true;
             } else if (name.endsWith(FileNames.TEMPORARY)) {
@@ -96,61 +97,64 @@ final class Opening {
             } else if (FileNames.spareNumber(name) >= 0) {
                 spares.add(name);
             } else if (FileNames.liveSequence(name) >= 0) {
-                named.put(FileNames.liveSequence(name), files.open(folder.resolve(name)));
+                filesBySequence.put(
+                        FileNames.liveSequence(name), files.open(directory.resolve(name)));
             }
         }
         if (hasStart) {
-            startFile = StartFile.open(folder, files);
-        } else if (!named.isEmpty()) {
-            throw Damage.in(folder.resolve(FileNames.START), "the file is missing");
+            startFile = StartFile.open(directory, files);
+        } else if (!filesBySequence.isEmpty()) {
+            throw JournalErrors.damaged(directory.resolve(FileNames.START), "the file is missing");
         }
     }
 
-    private void recover(Start start) throws IOException {
-        dead.addAll(named.headMap(start.firstSequence()).values());
+    private void recover(StartRecord start) throws IOException {
+        stale.addAll(filesBySequence.headMap(start.firstSequence()).values());
         List<LiveFile> found = new ArrayList<>();
-        for (var entry : named.tailMap(start.firstSequence()).entrySet()) {
+        for (var entry : filesBySequence.tailMap(start.firstSequence()).entrySet()) {
             long sequence = entry.getKey();
             JournalFile file = entry.getValue();
             if (!found.isEmpty() && found.getLast().header.sequence() != sequence - 1) {
-                throw Damage.in(
-                        folder.resolve(FileNames.live(sequence - 1)),
+                throw JournalErrors.damaged(
+                        directory.resolve(FileNames.live(sequence - 1)),
                         "the file is missing, but later files exist");
             }
             found.add(new LiveFile(file, headerOf(file, sequence, start)));
         }
         if (found.isEmpty()) {
-            throw Damage.in(
-                    folder.resolve(FileNames.live(start.firstSequence())), "the file is missing");
+            throw JournalErrors.damaged(
+                    directory.resolve(FileNames.live(start.firstSequence())),
+                    "the file is missing");
         }
         Recovery recovery = new Recovery(start, rule, found);
         int used = recovery.run();
         tail = recovery.tail();
         live.addAll(found.subList(0, used));
         for (LiveFile file : found.subList(used, found.size())) {
-            dead.add(file.file);
+            stale.add(file.file);
         }
     }
 
-    private static FileHeader headerOf(JournalFile file, long sequence, Start start)
+    private static FileHeader headerOf(JournalFile file, long sequence, StartRecord start)
             throws IOException {
         ByteBuffer block = ByteBuffer.allocateDirect(FileHeader.LENGTH);
         file.read(block, 0);
         FileHeader.rejectNewer(block.flip(), file.path());
         FileHeader header = FileHeader.header(block);
         if (header == null) {
-            throw Damage.at(file.path(), 0, 0, "the header is damaged");
+            throw JournalErrors.damagedAt(file.path(), 0, 0, "the header is damaged");
         }
         if (header.sequence() != sequence) {
-            throw Damage.in(file.path(), "this is file " + FileNames.live(header.sequence()));
+            throw JournalErrors.damaged(
+                    file.path(), "this is file " + FileNames.live(header.sequence()));
         }
         if (file.size() < header.size()) {
-            throw Damage.in(
+            throw JournalErrors.damaged(
                     file.path(),
                     "truncated from " + header.size() + " to " + file.size() + " bytes");
         }
-        if (header.life() > start.life()) {
-            throw Damage.in(
+        if (header.incarnation() > start.incarnation()) {
+            throw JournalErrors.damaged(
                     file.path().resolveSibling(FileNames.START),
                     "older than " + file.path().getFileName());
         }
@@ -159,52 +163,58 @@ final class Opening {
 
     private void create() throws IOException {
         if (startFile == null) {
-            long life = rule.nextLife(0);
-            long seed = FrameHeader.chain(0, 0, life);
+            long incarnation = rule.nextIncarnation(0);
+            long seed = FrameHeader.chain(0, 0, incarnation);
             startFile =
-                    StartFile.create(folder, files, new Start(1, life, 0, seed, 0, 0, 0, false));
+                    StartFile.create(
+                            directory,
+                            files,
+                            new StartRecord(1, incarnation, 0, seed, 0, 0, 0, false));
         }
-        recycleDead();
-        Start start = startFile.get();
+        recycleStale();
+        StartRecord start = startFile.get();
         JournalFile spare = pool.take(settings.firstFileBytes());
         tail.chain = start.keptChain();
-        tail.life = start.life();
+        tail.incarnation = start.incarnation();
         tail.offset = FileHeader.LENGTH;
         FileHeader header = Appender.headerFor(tail, FIRST_SEQUENCE, 0, spare.size());
-        live.add(LiveFile.begin(folder, files, spare, header));
+        live.add(LiveFile.begin(directory, files, spare, header));
         startFile.put(start.withFirstSequence(FIRST_SEQUENCE));
     }
 
-    /** Makes what was found durable, and only then the start of a new life. */
-    private void settle(Start before) throws IOException {
+    /** Fsyncs the recovered log, and only then starts a new incarnation. */
+    private void startIncarnation(StartRecord before) throws IOException {
         if (!before.isStopped() && tail.index >= before.keptIndex()) {
-            LOG.info("Journal {} recovered up to index {}", folder, tail.index);
+            LOG.info("Journal {} recovered up to index {}", directory, tail.index);
         }
         for (LiveFile file : live) {
             if (file.lastIndex() >= before.keptIndex()) {
                 file.file.force();
             }
         }
-        files.force(folder);
+        files.force(directory);
         long firstSequence = live.getFirst().header.sequence();
-        startFile().put(before.next(rule.nextLife(before.life()), tail, firstSequence));
-        tail.life = startFile().get().life();
-        recycleDead();
+        startFile()
+                .put(before.next(rule.nextIncarnation(before.incarnation()), tail, firstSequence));
+        tail.incarnation = startFile().get().incarnation();
+        recycleStale();
     }
 
-    /** The newest first, so that a crash never leaves a gap. */
-    private void recycleDead() throws IOException {
-        for (JournalFile file : dead.reversed()) {
+    /**
+     * Recycles the stale files, newest first, so that a crash never leaves a gap in the sequence.
+     */
+    private void recycleStale() throws IOException {
+        for (JournalFile file : stale.reversed()) {
             pool.recycle(file);
         }
-        dead.clear();
+        stale.clear();
     }
 
-    /** Closes what was opened. */
+    /** Closes all files opened so far, after a failure. */
     void abandon() {
         try {
             pool.close();
-            for (JournalFile file : named.values()) {
+            for (JournalFile file : filesBySequence.values()) {
                 file.close();
             }
             for (LiveFile file : live) {
@@ -214,7 +224,7 @@ final class Opening {
                 startFile.close();
             }
         } catch (IOException e) {
-            LOG.warn("Closing the files of {} failed: {}", folder, e.getMessage());
+            LOG.warn("Closing the files of {} failed: {}", directory, e.getMessage());
         }
     }
 }

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What an error of LMDB means. */
-public final class Failures {
+/** Classifies LMDB errors. */
+public final class LmdbErrors {
     private static final int EIO = 5;
     private static final int ENOSPC = 28;
     private static final int MDB_MAP_FULL = -30792;
@@ -22,23 +22,23 @@ public final class Failures {
     private static final int MDB_INVALID = -30793;
     private static final int MDB_CURSOR_FULL = -30787;
 
-    /** With less than this left an input/output error is taken for a full disk. */
+    /** The free space below which an I/O error is attributed to a full disk. */
     private static final long SPACE_BYTES_MIN = 64L << 20;
 
-    private Failures() {}
+    private LmdbErrors() {}
 
     /**
-     * Whether a write failed for want of space: LMDB tells of a short write as an input/output
+     * Returns whether a write failed for lack of space. LMDB reports a short write as a generic I/O
      * error.
      */
-    public static boolean isDiskFull(RuntimeException failure, Path folder) {
+    public static boolean isDiskFull(RuntimeException failure, Path directory) {
         int code = code(failure);
         return code == ENOSPC
                 || code == MDB_MAP_FULL
-                || ((code == EIO || isRetry(failure)) && isAlmostFull(folder));
+                || ((code == EIO || isRetry(failure)) && isAlmostFull(directory));
     }
 
-    /** Whether LMDB has met content that it did not write. */
+    /** Returns whether LMDB has detected corrupt data. */
     public static boolean isDamage(RuntimeException failure) {
         return switch (code(failure)) {
             case MDB_PAGE_NOTFOUND,
@@ -51,8 +51,8 @@ public final class Failures {
         };
     }
 
-    /** Whether the same write may succeed later. */
-    public static boolean canBeTriedAgain(RuntimeException failure) {
+    /** Returns whether a retry of the failed write may succeed. */
+    public static boolean isRetriable(RuntimeException failure) {
         return failure instanceof LmdbException || isRetry(failure);
     }
 
@@ -60,7 +60,7 @@ public final class Failures {
         return failure instanceof WaystationException ours && ours.category() == Category.RETRY;
     }
 
-    /** Whether the environment refuses every write from now on. */
+    /** Returns whether the environment rejects all writes until it is reopened. */
     public static boolean mustReopen(RuntimeException failure) {
         return code(failure) == MDB_PANIC;
     }
@@ -69,9 +69,9 @@ public final class Failures {
         return failure instanceof LmdbNativeException known ? known.getResultCode() : 0;
     }
 
-    private static boolean isAlmostFull(Path folder) {
+    private static boolean isAlmostFull(Path directory) {
         try {
-            return Files.getFileStore(folder).getUsableSpace() < SPACE_BYTES_MIN;
+            return Files.getFileStore(directory).getUsableSpace() < SPACE_BYTES_MIN;
         } catch (IOException unknown) {
             return false;
         }

@@ -4,7 +4,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.store.lmdb.env.Folders;
-import io.waystation.store.lmdb.segment.SegmentCheck;
+import io.waystation.store.lmdb.segment.ReadOnlySegment;
 import io.waystation.store.lmdb.segment.StoredEnd;
 import io.waystation.store.lmdb.state.StateEnvironment;
 import io.waystation.store.lmdb.state.StateMeta;
@@ -18,36 +18,39 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** A snapshot of a store, read without being opened for use: no byte of it changes. */
-final class StoredCopy {
-    private final Path folder;
+/**
+ * Read-only access to the files of a snapshot or backup. It does not open them as a store, and
+ * modifies nothing.
+ */
+final class SnapshotReader {
+    private final Path directory;
 
-    StoredCopy(Path folder) {
-        this.folder = folder;
+    SnapshotReader(Path directory) {
+        this.directory = directory;
     }
 
-    /** Everything before it is in the copy. */
+    /** Returns the log position before which the copy contains all data. */
     long endPosition() {
         return end().position();
     }
 
     StoredEnd end() {
-        // Opening a segment checks its pages, so the others are left alone.
-        List<Path> segments = Folders.list(folder.resolve("segments"));
-        return segments.isEmpty() ? state().end() : SegmentCheck.of(segments.getLast()).end();
+        // Open only the last segment, because opening a segment checks all its pages.
+        List<Path> segments = Folders.list(directory.resolve("segments"));
+        return segments.isEmpty() ? state().end() : ReadOnlySegment.of(segments.getLast()).end();
     }
 
     /** Returns the store time of the last record, if the copy holds a record. */
     OptionalLong lastTimeMs() {
         return segments().stream()
-                .mapToLong(SegmentCheck::lastTimeMs)
+                .mapToLong(ReadOnlySegment::lastTimeMs)
                 .filter(time -> time > 0)
                 .max();
     }
 
-    /** Visits the frames from an index on, until the visitor returns false. */
+    /** Visits the frames starting at an index, until the visitor returns false. */
     void visit(long fromIndex, Predicate<LogFrame> visitor) {
-        for (SegmentCheck segment : segments()) {
+        for (ReadOnlySegment segment : segments()) {
             if (!segment.visit(fromIndex, visitor)) {
                 return;
             }
@@ -66,16 +69,16 @@ final class StoredCopy {
     }
 
     /**
-     * Reads all of it.
+     * Reads and verifies all frames.
      *
-     * @return how many messages it holds that were not trimmed
-     * @throws WaystationException when anything is missing or not what was written
+     * @return the number of messages that have not been trimmed
+     * @throws WaystationException if any data is missing or corrupt
      */
     long countMessages() {
         StateMeta state = state();
         long messages = 0;
         long position = -1;
-        for (SegmentCheck segment : segments()) {
+        for (ReadOnlySegment segment : segments()) {
             if (position >= 0 && segment.basePosition() != position) {
                 throw damaged("between positions " + position + " and " + segment.basePosition());
             }
@@ -90,11 +93,11 @@ final class StoredCopy {
 
     private WaystationException damaged(String where) {
         return new WaystationException(
-                Category.ERROR, "A part of the log is missing in " + folder + ": " + where);
+                Category.ERROR, "A part of the log is missing in " + directory + ": " + where);
     }
 
     private StateMeta state() {
-        StateEnvironment state = StateEnvironment.openForReading(folder.resolve("state"));
+        StateEnvironment state = StateEnvironment.openForReading(directory.resolve("state"));
         try {
             return state.meta();
         } finally {
@@ -102,11 +105,11 @@ final class StoredCopy {
         }
     }
 
-    private List<SegmentCheck> segments() {
-        List<SegmentCheck> segments = new ArrayList<>();
-        for (Path segment : Folders.list(folder.resolve("segments"))) {
+    private List<ReadOnlySegment> segments() {
+        List<ReadOnlySegment> segments = new ArrayList<>();
+        for (Path segment : Folders.list(directory.resolve("segments"))) {
             try {
-                segments.add(SegmentCheck.of(segment));
+                segments.add(ReadOnlySegment.of(segment));
             } catch (LmdbException e) {
                 throw new WaystationException(
                         Category.ERROR, segment + " cannot be opened: " + e.getMessage(), e);

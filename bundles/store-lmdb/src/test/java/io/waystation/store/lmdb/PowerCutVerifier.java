@@ -6,8 +6,8 @@ import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.store.GroupStore;
-import io.waystation.store.lmdb.CutScript.Entry;
-import io.waystation.store.lmdb.CutScript.Message;
+import io.waystation.store.lmdb.PowerCutScript.Entry;
+import io.waystation.store.lmdb.PowerCutScript.Message;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,79 +17,85 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Compares a store that was opened after a power cut with what it must hold: everything that was
- * called durable, nothing that was not written, and state, queues and keys as a replay of the log
- * makes them.
+ * Verifies a store that was opened after a power failure. The store must contain every frame that
+ * was reported as durable and none that was never written, and its state, queues and keys must
+ * equal a replay of the log.
  */
-final class CutCheck {
+final class PowerCutVerifier {
     private final GroupStore store;
-    private final CutTruth truth;
-    private final CutScript script;
+    private final PowerCutOracle oracle;
+    private final PowerCutScript script;
     private final LogBounds bounds;
 
-    private CutCheck(GroupStore store, CutTruth truth) {
+    private PowerCutVerifier(GroupStore store, PowerCutOracle oracle) {
         this.store = store;
-        this.truth = truth;
+        this.oracle = oracle;
         this.bounds = store.log().bounds();
-        if (truth.isResetTo(bounds.endPosition())) {
-            truth.reset();
+        if (oracle.isResetTo(bounds.endPosition())) {
+            oracle.reset();
         }
-        this.script = truth.script();
+        this.script = oracle.script();
     }
 
-    /** Arguments: the seed, then for each image the store's folder and the file of its notes. */
+    /**
+     * Verifies disk images. The arguments are the seed and then, for each image, the store's
+     * directory and its event file.
+     */
     public static void main(String[] arguments) throws IOException {
         for (int i = 1; i < arguments.length; i += 2) {
-            List<String> notes = Files.readAllLines(Path.of(arguments[i + 1]));
-            CutTruth truth = CutTruth.of(Long.parseLong(arguments[0]), notes);
-            truth.note(CutRecording.POWER_CUT);
-            image(Path.of(arguments[i]), truth, CutFault.NONE);
-        }
-    }
-
-    /** Opens what a power cut left of a store, checks it, goes on writing, and opens it again. */
-    static void image(Path folder, CutTruth truth, CutFault fault) {
-        try (LmdbGroupStore store = CutWriter.open(folder, "sync", fault.journalOpener())) {
-            settle(store, truth);
-            for (int i = 0; i < 3; i++) {
-                truth.note("append 2");
-                List<LogFrame> frames = truth.script().last(2).stream().map(Entry::frame).toList();
-                long last = truth.script().lastIndex();
-                CutWriter.append(store, frames, () -> truth.note("durable " + last));
-                apply(store, truth.script(), last);
-            }
-            all(store, truth);
-        }
-        try (LmdbGroupStore store = CutWriter.open(folder, "sync", fault.journalOpener())) {
-            settle(store, truth);
+            List<String> events = Files.readAllLines(Path.of(arguments[i + 1]));
+            PowerCutOracle oracle = PowerCutOracle.of(Long.parseLong(arguments[0]), events);
+            oracle.onEvent(PowerCutRecording.POWER_CUT);
+            verifyImage(Path.of(arguments[i]), oracle, OmittedSafeguard.NONE);
         }
     }
 
     /**
-     * Checks a store that was just opened, and applies what it has not applied.
-     *
-     * @param truth knows afterwards what was found to be the end
-     * @throws AssertionError when anything is not as it must be
+     * Opens the store in a disk image, verifies it, appends more frames, and then reopens and
+     * verifies it again.
      */
-    static void settle(GroupStore store, CutTruth truth) {
-        CutCheck check = new CutCheck(store, truth);
+    static void verifyImage(Path directory, PowerCutOracle oracle, OmittedSafeguard fault) {
+        try (LmdbGroupStore store = PowerCutWriter.open(directory, "sync", fault.journalOpener())) {
+            verifyRecovery(store, oracle);
+            for (int i = 0; i < 3; i++) {
+                oracle.onEvent("append 2");
+                List<LogFrame> frames = oracle.script().last(2).stream().map(Entry::frame).toList();
+                long last = oracle.script().lastIndex();
+                PowerCutWriter.append(store, frames, () -> oracle.onEvent("durable " + last));
+                apply(store, oracle.script(), last);
+            }
+            verifyContent(store, oracle);
+        }
+        try (LmdbGroupStore store = PowerCutWriter.open(directory, "sync", fault.journalOpener())) {
+            verifyRecovery(store, oracle);
+        }
+    }
+
+    /**
+     * Verifies a store that was just opened, and applies its unapplied frames.
+     *
+     * @param oracle the expected state, which is updated with the recovered end of the log
+     * @throws AssertionError if the store differs from the expected state
+     */
+    static void verifyRecovery(GroupStore store, PowerCutOracle oracle) {
+        PowerCutVerifier check = new PowerCutVerifier(store, oracle);
         check.checkBounds();
         check.checkFrames();
         check.checkState(store.appliedIndex());
         apply(store, check.script, check.bounds.lastIndex());
-        truth.note("open " + check.bounds.lastIndex());
+        oracle.onEvent("open " + check.bounds.lastIndex());
         check.checkContent();
     }
 
-    /** Checks what readers see when everything is applied. */
-    static void all(GroupStore store, CutTruth truth) {
-        CutCheck check = new CutCheck(store, truth);
+    /** Verifies the frames, queues, keys and state of a fully applied store. */
+    static void verifyContent(GroupStore store, PowerCutOracle oracle) {
+        PowerCutVerifier check = new PowerCutVerifier(store, oracle);
         check.checkFrames();
         check.checkContent();
     }
 
-    /** Applies the frames behind the one that was applied last, as their owner does. */
-    static void apply(GroupStore store, CutScript script, long lastIndex) {
+    /** Applies the frames after the applied index up to the given index, as the broker would. */
+    static void apply(GroupStore store, PowerCutScript script, long lastIndex) {
         for (long index = store.appliedIndex() + 1; index <= lastIndex; index++) {
             Entry entry = script.entry(index);
             if (entry.trim() >= 0) {
@@ -106,10 +112,10 @@ final class CutCheck {
     private void checkBounds() {
         long last = bounds.lastIndex();
         check(
-                last >= truth.durableIndex() && last <= script.lastIndex(),
+                last >= oracle.durableIndex() && last <= script.lastIndex(),
                 "ends at frame %s, durable was %s, written %s",
                 last,
-                truth.durableIndex(),
+                oracle.durableIndex(),
                 script.lastIndex());
         checkEqual("end position", script.endOf(last), bounds.endPosition());
         long trimmed = store.status().trimmedPosition();
@@ -126,7 +132,8 @@ final class CutCheck {
     private void checkFrames() {
         for (long index = bounds.firstIndex(); index <= bounds.lastIndex(); index++) {
             LogFrame frame = store.log().read(index);
-            // What was trimmed goes when its segment does, also meanwhile.
+            // A trimmed frame disappears when its segment is dropped, which can happen during this
+            // check.
             boolean isDropped = frame == null && index < store.log().bounds().firstIndex();
             check(
                     isDropped || script.entry(index).frame().equals(frame),
@@ -137,8 +144,8 @@ final class CutCheck {
     }
 
     private void checkState(long index) {
-        checkEqual("state after frame " + index, script.state(index), Reads.states(store, ""));
-        for (int i = 0; i < CutScript.QUEUES; i++) {
+        checkEqual("state after frame " + index, script.state(index), StoreReads.states(store, ""));
+        for (int i = 0; i < PowerCutScript.QUEUES; i++) {
             long queue = MessageEntry.queue(1, i);
             checkEqual(
                     "next offset of queue " + i + " after frame " + index,
@@ -154,15 +161,15 @@ final class CutCheck {
         long trimmed = store.status().trimmedPosition();
         checkEqual("trimmed after frame " + last, script.trimmed(last), trimmed);
         List<Message> messages = script.messages(trimmed, last);
-        for (int i = 0; i < CutScript.QUEUES; i++) {
+        for (int i = 0; i < PowerCutScript.QUEUES; i++) {
             checkQueue(MessageEntry.queue(1, i), messages);
         }
-        for (long key = 1; key <= CutScript.KEYS; key++) {
+        for (long key = 1; key <= PowerCutScript.KEYS; key++) {
             checkKey(key, messages);
         }
         for (int i = 0; i < messages.size(); i += 100) {
             Message message = messages.get(i);
-            checkEqual("message", message.body(), Reads.at(store, message.position()));
+            checkEqual("message", message.body(), StoreReads.at(store, message.position()));
         }
     }
 
@@ -174,7 +181,7 @@ final class CutCheck {
         checkEqual(
                 "queue " + queue,
                 expected.stream().map(m -> m.offset() + "=" + m.body()).toList(),
-                Reads.queue(store, queue, 0));
+                StoreReads.queue(store, queue, 0));
     }
 
     private void checkKey(long key, List<Message> messages) {
@@ -185,7 +192,7 @@ final class CutCheck {
                         .map(Message::position)
                         .toList()
                         .reversed(),
-                Reads.key(store, key, 0, Long.MAX_VALUE));
+                StoreReads.key(store, key, 0, Long.MAX_VALUE));
     }
 
     private static void checkEqual(String what, Object expected, @Nullable Object found) {

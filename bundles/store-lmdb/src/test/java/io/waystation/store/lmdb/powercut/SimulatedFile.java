@@ -6,8 +6,11 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
-/** A file, under whatever name: what is on the device, and the changes that may be lost. */
-final class CutFile {
+/**
+ * A simulated file, independent of its name: its durable content and the unsynced changes that a
+ * power failure may lose.
+ */
+final class SimulatedFile {
     private static final int BLOCK = 4096;
     private static final int SECTOR = 512;
 
@@ -15,16 +18,18 @@ final class CutFile {
     private List<Change> unforced = new ArrayList<>();
 
     /**
-     * @param at how many operations had been asked before
+     * An unsynced change.
+     *
+     * @param at the number of operations recorded before this one
      * @param operation a write or a truncation
      */
     private record Change(int at, DiskOperation operation) {}
 
-    CutFile(byte[] durable) {
+    SimulatedFile(byte[] durable) {
         this.durable = durable.clone();
     }
 
-    CutFile() {
+    SimulatedFile() {
         this(new byte[0]);
     }
 
@@ -32,7 +37,7 @@ final class CutFile {
         unforced.add(new Change(at, operation));
     }
 
-    /** Makes the changes durable that were asked before. */
+    /** Makes the changes durable that were recorded before the given operation number. */
     void force(int before) {
         int count = 0;
         while (count < unforced.size() && unforced.get(count).at < before) {
@@ -49,7 +54,9 @@ final class CutFile {
         }
     }
 
-    /** Makes everything durable in the blocks of a write; the rest of the file stays as it is. */
+    /**
+     * Makes all changes in the blocks of a write durable. Changes to other blocks stay unsynced.
+     */
     void forceBlocks(DiskOperation.Write write) {
         long end = write.at() + write.length();
         int from = Math.toIntExact(write.at() / BLOCK * BLOCK);
@@ -98,8 +105,12 @@ final class CutFile {
         return Math.toIntExact(size);
     }
 
-    /** What is left of the file, each unforced change of a block kept with a probability. */
-    byte[] left(RandomGenerator random, double written, LongPredicate isGarbageAllowed) {
+    /**
+     * Returns a possible content of the file after a power failure, in which each unsynced block is
+     * randomly kept, lost or torn.
+     */
+    byte[] contentAfterCrash(
+            RandomGenerator random, double writeProbability, LongPredicate isGarbageAllowed) {
         int changes = unforced.size();
         if (changes == 0) {
             return durable.clone();
@@ -109,7 +120,8 @@ final class CutFile {
         for (int from = 0; from < size; from += BLOCK) {
             int to = Math.min(from + BLOCK, size);
             if (isTouched(from, to)) {
-                leave(content, from, to, random, written, isGarbageAllowed.test(from));
+                crashBlock(
+                        content, from, to, random, writeProbability, isGarbageAllowed.test(from));
             }
         }
         return content;
@@ -125,26 +137,26 @@ final class CutFile {
         return false;
     }
 
-    private void leave(
+    private void crashBlock(
             byte[] content,
             int from,
             int to,
             RandomGenerator random,
-            double written,
+            double writeProbability,
             boolean isGarbageAllowed) {
-        int fate = random.nextInt(10);
-        if (fate == 0 && isGarbageAllowed) {
+        int outcome = random.nextInt(10);
+        if (outcome == 0 && isGarbageAllowed) {
             byte[] garbage = new byte[Math.min(SECTOR, to - from)];
             random.nextBytes(garbage);
             System.arraycopy(garbage, 0, content, from, garbage.length);
-        } else if (fate <= 2) {
+        } else if (outcome <= 2) {
             for (int sector = from; sector < to; sector += SECTOR) {
                 int count = random.nextInt(unforced.size() + 1);
                 applyTo(content, count, sector, Math.min(sector + SECTOR, to));
             }
-        } else if (fate == 3) {
+        } else if (outcome == 3) {
             applyTo(content, random.nextInt(unforced.size() + 1), from, to);
-        } else if (random.nextDouble() < written) {
+        } else if (random.nextDouble() < writeProbability) {
             applyTo(content, unforced.size(), from, to);
         }
     }

@@ -17,11 +17,12 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * What a run writes, and so what its store must hold: every frame follows from the seed, from what
- * the log holds before it, and from how often the log was opened or cut. So a run need only note
- * how far it is. A frame that was lost and the one written in its place differ. For one thread.
+ * Generates the frames that a run writes, and thereby the expected content of its store. Each frame
+ * is determined by the seed, the preceding frames, and the number of times that the log was opened
+ * or truncated, so a run only has to record its progress. A frame that replaces a lost frame
+ * differs from it. Not thread-safe.
  */
-final class CutScript {
+final class PowerCutScript {
     static final int QUEUES = 5;
     static final int KEYS = 50;
     private static final int NAMES = 40;
@@ -29,14 +30,18 @@ final class CutScript {
     private static final int BUILDER_BYTES = 64 << 10;
 
     /**
-     * @param key 0 for none
+     * A generated message.
+     *
+     * @param key the message's key hash, or 0 if it has none
      */
     record Message(long index, long queue, long offset, long position, long key, String body) {}
 
     /**
-     * @param end position behind the frame
-     * @param changes of the state; an empty value for a key that goes
-     * @param trim what the frame orders, or -1
+     * A generated frame and its effects.
+     *
+     * @param end the position after the frame
+     * @param changes the state changes; an empty value deletes its key
+     * @param trim the position to which the frame trims the log, or -1
      */
     record Entry(
             LogFrame frame,
@@ -70,13 +75,13 @@ final class CutScript {
     private long startPosition;
     private int attempt;
 
-    CutScript(long seed) {
+    PowerCutScript(long seed) {
         this.seed = seed;
     }
 
-    /** The same, to be gone on with independently. */
-    CutScript copy() {
-        CutScript copy = new CutScript(seed);
+    /** Returns an independent copy of this script. */
+    PowerCutScript copy() {
+        PowerCutScript copy = new PowerCutScript(seed);
         copy.entries.addAll(entries);
         copy.startIndex = startIndex;
         copy.startPosition = startPosition;
@@ -96,13 +101,16 @@ final class CutScript {
         return entries.get((int) (index - startIndex));
     }
 
-    /** Where the frame of an index ends; the log's start for the one before the first. */
+    /**
+     * Returns the end position of a frame, or the log's start position for an index before the
+     * first frame.
+     */
     long endOf(long index) {
         return index < startIndex ? startPosition : entry(index).end;
     }
 
-    /** Forgets what is behind an index; what comes there next is not the same. */
-    void cut(long lastIndexKept) {
+    /** Discards the entries after an index. The entries that replace them will be different. */
+    void truncate(long lastIndexKept) {
         entries.subList((int) (lastIndexKept - startIndex + 1), entries.size()).clear();
         attempt++;
     }
@@ -114,14 +122,14 @@ final class CutScript {
         attempt++;
     }
 
-    /** Adds as many entries. */
+    /** Generates the given number of entries. */
     void next(int count) {
         for (int i = 0; i < count; i++) {
             entries.add(next());
         }
     }
 
-    /** The last entries. */
+    /** Returns the last {@code count} entries. */
     List<Entry> last(int count) {
         return List.copyOf(entries.subList(entries.size() - count, entries.size()));
     }
@@ -132,7 +140,7 @@ final class CutScript {
         Random random = new Random((seed * 31 + attempt) * 1_000_003 + index);
         Term term = Term.of(0, 0, attempt);
         if (random.nextInt(12) == 0) {
-            ByteBuffer payload = Feed.bytes("nothing " + attempt);
+            ByteBuffer payload = StoreFeeder.bytes("nothing " + attempt);
             return new Entry(
                     new LogFrame(index, term, FrameKind.NO_OP, payload),
                     position,
@@ -166,19 +174,21 @@ final class CutScript {
             length = random.nextInt(random.nextInt(20) == 0 ? 200_000 : 12_000);
         }
         String body = "frame " + index + " of attempt " + attempt + " " + "x".repeat(length);
-        ByteBuffer bytes = Feed.bytes(body);
+        ByteBuffer bytes = StoreFeeder.bytes(body);
         long position =
                 key == 0
-                        ? Feed.put(builder, queue, offset, 0, bytes)
-                        : Feed.put(builder, queue, offset, 0, bytes, key);
+                        ? StoreFeeder.put(builder, queue, offset, 0, bytes)
+                        : StoreFeeder.put(builder, queue, offset, 0, bytes, key);
         return new Message(index, queue, offset, position, key, body);
     }
 
     private Map<String, String> changes(long index, Random random) {
         Map<String, String> changes = new HashMap<>();
         for (int i = random.nextInt(3); i > 0; i--) {
-            boolean goes = random.nextInt(4) == 0;
-            changes.put("name" + random.nextInt(NAMES), goes ? "" : attempt + " in frame " + index);
+            boolean isDeletion = random.nextInt(4) == 0;
+            changes.put(
+                    "name" + random.nextInt(NAMES),
+                    isDeletion ? "" : attempt + " in frame " + index);
         }
         changes.put("last", "" + index);
         return changes;
@@ -192,7 +202,7 @@ final class CutScript {
         return Math.max(trimmed(index - 1), endOf(startIndex + kept - 1));
     }
 
-    /** The position before which nothing is left once the frame of an index was applied. */
+    /** Returns the trim position after the frame with the given index has been applied. */
     long trimmed(long index) {
         long trimmed = startPosition;
         for (long i = startIndex; i <= index; i++) {
@@ -201,7 +211,7 @@ final class CutScript {
         return trimmed;
     }
 
-    /** The next offset of a queue once the frame of an index was applied. */
+    /** Returns a queue's next offset after the frame with the given index has been applied. */
     long nextOffset(long queue, long index) {
         for (long i = index; i >= startIndex; i--) {
             List<Message> messages = entry(i).messages;
@@ -214,7 +224,7 @@ final class CutScript {
         return 0;
     }
 
-    /** The state once the frame of an index was applied. */
+    /** Returns the state after the frame with the given index has been applied. */
     Map<String, String> state(long index) {
         Map<String, String> state = new TreeMap<>();
         for (long i = startIndex; i <= index; i++) {
@@ -224,7 +234,10 @@ final class CutScript {
         return state;
     }
 
-    /** The messages from a position on, once the frame of an index was applied. */
+    /**
+     * Returns the messages at or after a position, up to and including the frame with the given
+     * index.
+     */
     List<Message> messages(long position, long index) {
         List<Message> found = new ArrayList<>();
         for (long i = startIndex; i <= index; i++) {

@@ -1,18 +1,21 @@
 package io.waystation.store.lmdb.index;
 
-/** How far a store has come, for any thread to read. */
-public final class Progress {
+/** The applied index, applied position and trim position of a store. Any thread may read them. */
+public final class StoreProgress {
     private volatile long appliedIndex;
     private volatile long appliedPosition;
     private volatile long trimmedPosition;
 
-    public Progress(long appliedIndex, long appliedPosition, long trimmedPosition) {
+    public StoreProgress(long appliedIndex, long appliedPosition, long trimmedPosition) {
         this.appliedIndex = appliedIndex;
         this.appliedPosition = appliedPosition;
         this.trimmedPosition = trimmedPosition;
     }
 
-    /** Lets readers see a frame, its messages and its state. Under the state's lock. */
+    /**
+     * Makes a frame, its messages and its state changes visible to readers. The caller must hold
+     * the state's lock.
+     */
     public void publish(long index, long endPosition) {
         appliedPosition = endPosition;
         appliedIndex = index;
@@ -26,12 +29,14 @@ public final class Progress {
         return appliedIndex;
     }
 
-    /** Messages behind it must not be seen. */
+    /**
+     * Returns the end position of the last applied record. Readers must not see messages beyond it.
+     */
     public long appliedPosition() {
         return appliedPosition;
     }
 
-    /** Messages before it must not be seen. */
+    /** Returns the trim position. Readers must not see messages before it. */
     public long trimmedPosition() {
         return trimmedPosition;
     }

@@ -5,7 +5,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.GroupStore;
-import io.waystation.store.lmdb.CutScript.Entry;
+import io.waystation.store.lmdb.PowerCutScript.Entry;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,11 +20,11 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The process whose writes are recorded: opens a store, checks it against the notes of the
- * processes before it, and writes what the script says. Everything is so small that segments are
- * begun and sealed, files recycled and messages trimmed all the time.
+ * The child process whose writes are recorded. It opens a store, verifies it against the events of
+ * earlier processes, and appends the script's frames. All sizes are tiny, so that segments are
+ * constantly created and sealed, journal files recycled and messages trimmed.
  */
-final class CutWriter {
+final class PowerCutWriter {
     private static final Map<String, String> SMALL =
             Map.of(
                     "store.flush.intervalMs", "10",
@@ -41,58 +41,58 @@ final class CutWriter {
     private static final int FRAMES_PER_APPEND_MAX = 4;
 
     private final LmdbGroupStore store;
-    private final CutTruth truth;
+    private final PowerCutOracle oracle;
     private final Random random;
     private final boolean isSync;
-    private final OutputStream notes;
+    private final OutputStream events;
 
-    private CutWriter(
+    private PowerCutWriter(
             LmdbGroupStore store,
-            CutTruth truth,
+            PowerCutOracle oracle,
             Random random,
             boolean isSync,
-            OutputStream notes) {
+            OutputStream events) {
         this.store = store;
-        this.truth = truth;
+        this.oracle = oracle;
         this.random = random;
         this.isSync = isSync;
-        this.notes = notes;
+        this.events = events;
     }
 
     static LmdbGroupStore open(
-            Path folder, String flush, LmdbGroupStore.JournalOpener journalOpener) {
+            Path directory, String flush, LmdbGroupStore.JournalOpener journalOpener) {
         Map<String, String> settings = new HashMap<>(SMALL);
         settings.put("store.flush", flush);
         return LmdbGroupStore.open(
-                new GroupName("cut"), folder, StoreSettings.of(settings), journalOpener);
+                new GroupName("cut"), directory, StoreSettings.of(settings), journalOpener);
     }
 
     /**
-     * Arguments: the store's folder, the file of notes, the seed, {@code sync} or {@code async},
-     * how many frames to write, and how to end: {@code close}, {@code halt} or {@code reset}, which
-     * empties the store half-way and halts.
+     * Runs the writer. The arguments are the store's directory, the event file, the seed, {@code
+     * sync} or {@code async}, the number of frames to write, and the exit mode: {@code close},
+     * {@code halt}, or {@code reset}, which empties the store halfway through and halts at the end.
      */
     public static void main(String[] arguments) throws IOException {
         Path file = Path.of(arguments[1]);
         long seed = Long.parseLong(arguments[2]);
         String flush = arguments[3];
         int frames = Integer.parseInt(arguments[4]);
-        CutTruth truth = CutTruth.of(seed, Files.readAllLines(file));
+        PowerCutOracle oracle = PowerCutOracle.of(seed, Files.readAllLines(file));
         LmdbGroupStore store = open(Path.of(arguments[0]), flush, LmdbGroupStore.JOURNAL_ON_DISK);
-        boolean wasReset = truth.isResetTo(store.log().bounds().endPosition());
-        CutCheck.settle(store, truth);
-        try (OutputStream notes = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
-            CutWriter writer =
-                    new CutWriter(
+        boolean wasReset = oracle.isResetTo(store.log().bounds().endPosition());
+        PowerCutVerifier.verifyRecovery(store, oracle);
+        try (OutputStream events = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
+            PowerCutWriter writer =
+                    new PowerCutWriter(
                             store,
-                            truth,
-                            new Random(seed + truth.script().lastIndex()),
+                            oracle,
+                            new Random(seed + oracle.script().lastIndex()),
                             flush.equals("sync"),
-                            notes);
+                            events);
             if (wasReset) {
-                writer.tell("resetted");
+                writer.writeEvent("resetted");
             }
-            writer.tell("open " + truth.script().lastIndex());
+            writer.writeEvent("open " + oracle.script().lastIndex());
             writer.write(frames / 2);
             if (arguments[5].equals("reset")) {
                 writer.reset();
@@ -101,22 +101,22 @@ final class CutWriter {
             if (!arguments[5].equals("close")) {
                 Runtime.getRuntime().halt(0);
             }
-            CutCheck.all(store, truth);
+            PowerCutVerifier.verifyContent(store, oracle);
             store.close();
         }
     }
 
-    private void tell(String note) {
+    private void writeEvent(String event) {
         try {
-            notes.write((note + "\n").getBytes(StandardCharsets.US_ASCII));
+            events.write((event + "\n").getBytes(StandardCharsets.US_ASCII));
         } catch (IOException failed) {
             throw new IllegalStateException(failed);
         }
     }
 
-    private void note(String note) {
-        truth.note(note);
-        tell(note);
+    private void recordEvent(String event) {
+        oracle.onEvent(event);
+        writeEvent(event);
     }
 
     private void write(int frames) {
@@ -124,26 +124,27 @@ final class CutWriter {
             int count = 1 + random.nextInt(Math.min(left, FRAMES_PER_APPEND_MAX));
             append(count);
             if (random.nextInt(15) == 0) {
-                truncate(truth.script().lastIndex() - random.nextInt(count + 1));
+                truncate(oracle.script().lastIndex() - random.nextInt(count + 1));
             }
-            CutCheck.apply(store, truth.script(), truth.script().lastIndex());
+            PowerCutVerifier.apply(store, oracle.script(), oracle.script().lastIndex());
             left -= count;
         }
     }
 
     private void append(int count) {
-        // The truth makes the frames; others read the note and make the same.
-        note("append " + count);
-        long last = truth.script().lastIndex();
-        List<LogFrame> frames = truth.script().last(count).stream().map(Entry::frame).toList();
-        append(store, frames, () -> note((isSync ? "durable " : "written ") + last));
+        // The oracle generates the frames. Other processes generate the same frames by replaying
+        // this event.
+        recordEvent("append " + count);
+        long last = oracle.script().lastIndex();
+        List<LogFrame> frames = oracle.script().last(count).stream().map(Entry::frame).toList();
+        append(store, frames, () -> recordEvent((isSync ? "durable " : "written ") + last));
         long forced = store.sources().journal().forcedIndex();
-        if (forced > truth.durableIndex()) {
-            note("durable " + forced);
+        if (forced > oracle.durableIndex()) {
+            recordEvent("durable " + forced);
         }
     }
 
-    /** Appends as soon as the journal has room. */
+    /** Appends frames, retrying while the journal is full. */
     static void append(GroupStore store, List<LogFrame> frames, Runnable durable) {
         boolean isAppended = false;
         while (!isAppended) {
@@ -160,17 +161,17 @@ final class CutWriter {
     }
 
     private void truncate(long lastIndexKept) {
-        note("truncate " + lastIndexKept);
+        recordEvent("truncate " + lastIndexKept);
         store.log().truncateSuffix(lastIndexKept);
-        note("truncated " + lastIndexKept);
+        recordEvent("truncated " + lastIndexKept);
     }
 
     private void reset() {
-        long last = truth.script().lastIndex();
+        long last = oracle.script().lastIndex();
         long index = last + 3;
-        long position = truth.script().endOf(last) + 1000;
-        note("reset " + index + " " + position);
+        long position = oracle.script().endOf(last) + 1000;
+        recordEvent("reset " + index + " " + position);
         store.log().reset(index, position);
-        note("resetted");
+        recordEvent("resetted");
     }
 }

@@ -12,41 +12,44 @@ import io.waystation.store.lmdb.env.StoreHealth;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 
-/** A segment that nobody writes, to be checked: no byte of it changes. For one thread. */
-public final class SegmentCheck {
-    /** LMDB takes what map it needs to read a file. */
+/**
+ * Read-only access to a segment of a snapshot or backup, for verification and restore. It modifies
+ * nothing. Not thread-safe.
+ */
+public final class ReadOnlySegment {
+    /** A nominal map size. LMDB raises it to the size of the data. */
     private static final long MAP_BYTES = 1;
 
-    private final Path folder;
+    private final Path directory;
     private final SegmentMeta meta;
 
-    private SegmentCheck(Path folder, SegmentMeta meta) {
-        this.folder = folder;
+    private ReadOnlySegment(Path directory, SegmentMeta meta) {
+        this.directory = directory;
         this.meta = meta;
     }
 
     /**
-     * Reads what a segment says of itself.
+     * Reads the metadata of the segment in a directory.
      *
-     * @throws WaystationException when it is damaged
+     * @throws WaystationException if the segment is damaged
      */
-    public static SegmentCheck of(Path folder) {
-        Segment segment = open(folder);
+    public static ReadOnlySegment of(Path directory) {
+        Segment segment = open(directory);
         try (SegmentView view = segment.read()) {
             SegmentMeta meta = view == null ? null : view.meta();
             if (meta == null) {
-                throw new WaystationException(Category.ERROR, "Segment " + folder + " is empty");
+                throw new WaystationException(Category.ERROR, "Segment " + directory + " is empty");
             }
-            return new SegmentCheck(folder, meta);
+            return new ReadOnlySegment(directory, meta);
         } finally {
             segment.close();
         }
     }
 
-    private static Segment open(Path folder) {
-        long base = Segments.basePosition(folder);
+    private static Segment open(Path directory) {
+        long base = Segments.basePosition(directory);
         return new Segment(
-                Folders.parent(folder),
+                Folders.parent(directory),
                 new SegmentRow(base, 0, 0),
                 MAP_BYTES,
                 StoreHealth.ofCopy());
@@ -61,10 +64,10 @@ public final class SegmentCheck {
     }
 
     /**
-     * Reads every frame.
+     * Reads and verifies every frame.
      *
-     * @return how many messages stand at or behind a position
-     * @throws WaystationException when a frame is missing or not what was written
+     * @return the number of messages at or after the given position
+     * @throws WaystationException if a frame is missing or corrupt
      */
     public long countMessages(long fromPosition) {
         long[] messages = {0};
@@ -79,9 +82,9 @@ public final class SegmentCheck {
         return messages[0];
     }
 
-    /** Visits the frames from an index on, and returns false as soon as the visitor does. */
+    /** Visits the frames starting at an index, and returns false as soon as the visitor does. */
     public boolean visit(long fromIndex, Predicate<LogFrame> visitor) {
-        Segment segment = open(folder);
+        Segment segment = open(directory);
         try (SegmentView view = segment.read()) {
             for (long index = Math.max(fromIndex, meta.firstIndex());
                     index <= meta.lastIndex();
@@ -89,7 +92,7 @@ public final class SegmentCheck {
                 LogFrame frame = view == null ? null : view.frame(index);
                 if (frame == null) {
                     throw new WaystationException(
-                            Category.ERROR, "Segment " + folder + " lacks frame " + index);
+                            Category.ERROR, "Segment " + directory + " lacks frame " + index);
                 }
                 if (!visitor.test(frame)) {
                     return false;
@@ -101,7 +104,7 @@ public final class SegmentCheck {
         }
     }
 
-    /** Returns the last frame's coordinates. */
+    /** Returns the index, end position and term of the last frame. */
     public StoredEnd end() {
         return new StoredEnd(meta.lastIndex(), meta.endPosition(), meta.lastTerm());
     }

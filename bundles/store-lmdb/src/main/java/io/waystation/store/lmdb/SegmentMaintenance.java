@@ -16,47 +16,47 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What is done to whole segments, one thing at a time and beside the flow of messages: sealing,
- * deleting, copying.
+ * Runs the operations on entire segments (sealing, deleting and copying) one at a time and off the
+ * write path. Thread-safe.
  */
-final class Upkeep {
-    private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
+final class SegmentMaintenance {
+    private static final Logger log = LoggerFactory.getLogger(SegmentMaintenance.class);
     private static final long RETRY_MS = 10_000;
 
-    private final Path folder;
+    private final Path directory;
     private final Segments segments;
     private final ScheduledExecutorService executor;
-    private final Object oneAtATime = new Object();
+    private final Object lock = new Object();
 
-    Upkeep(Path folder, Segments segments, ScheduledExecutorService executor) {
-        this.folder = folder;
+    SegmentMaintenance(Path directory, Segments segments, ScheduledExecutorService executor) {
+        this.directory = directory;
         this.segments = segments;
         this.executor = executor;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
-    /** Holds sealing and deleting off while an action runs. */
-    void alone(Runnable action) {
-        synchronized (oneAtATime) {
+    /** Runs an action while no segment is being sealed or deleted. */
+    void runExclusively(Runnable action) {
+        synchronized (lock) {
             action.run();
         }
     }
 
-    /** Deletes a segment that was taken out, after what runs now. */
+    /** Schedules the deletion of a dropped segment, after any running operation. */
     void delete(Segment segment) {
         submit(
                 () -> {
-                    synchronized (oneAtATime) {
+                    synchronized (lock) {
                         segments.deleteSlowly(segment);
                     }
                 },
                 0);
     }
 
-    /** Seals what can be sealed, soon. */
+    /** Schedules the sealing of all segments that are no longer written. */
     void sealLater() {
         if (!segments.unsealed().isEmpty()) {
             submit(this::sealAll, 0);
@@ -64,7 +64,7 @@ final class Upkeep {
     }
 
     private void sealAll() {
-        synchronized (oneAtATime) {
+        synchronized (lock) {
             for (Segment segment : segments.unsealed()) {
                 try {
                     segments.seal(segment);
@@ -85,7 +85,7 @@ final class Upkeep {
             Future<?> unused =
                     executor.schedule(() -> runLogged(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            log.debug("{}: postponed to the next start", folder);
+            log.debug("{}: postponed to the next start", directory);
         }
     }
 

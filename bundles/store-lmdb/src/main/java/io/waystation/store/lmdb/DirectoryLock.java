@@ -11,37 +11,44 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Keeps others from opening a store's folder; ends with the process. */
-final class FolderLock implements AutoCloseable {
+/**
+ * A file lock that keeps a store's directory from being opened twice. The operating system releases
+ * it when the process exits.
+ */
+final class DirectoryLock implements AutoCloseable {
     private static final String NAME = "lock";
 
     private final FileChannel channel;
 
-    private FolderLock(FileChannel channel) {
+    private DirectoryLock(FileChannel channel) {
         this.channel = channel;
     }
 
     /**
-     * @throws WaystationException ({@code ERROR}) when it is taken
+     * Creates the directory if necessary and locks it.
+     *
+     * @throws WaystationException ({@code ERROR}) if the directory is already locked
      */
-    static FolderLock take(Path folder) {
+    static DirectoryLock acquire(Path directory) {
         try {
-            Folders.make(folder);
+            Folders.make(directory);
             FileChannel channel =
                     FileChannel.open(
-                            folder.resolve(NAME),
+                            directory.resolve(NAME),
                             StandardOpenOption.CREATE,
                             StandardOpenOption.WRITE);
             if (!tryLock(channel)) {
                 channel.close();
                 throw new WaystationException(
                         Category.ERROR,
-                        "The store in " + folder + " is open already, here or in another process");
+                        "The store in "
+                                + directory
+                                + " is open already, here or in another process");
             }
-            return new FolderLock(channel);
+            return new DirectoryLock(channel);
         } catch (IOException failed) {
             throw new WaystationException(
-                    Category.FATAL, "Cannot lock the store in " + folder, failed);
+                    Category.FATAL, "Cannot lock the store in " + directory, failed);
         }
     }
 
@@ -49,7 +56,7 @@ final class FolderLock implements AutoCloseable {
         try {
             FileLock lock = channel.tryLock();
             return lock != null;
-        } catch (OverlappingFileLockException ours) {
+        } catch (OverlappingFileLockException heldByThisProcess) {
             return false;
         }
     }
@@ -59,7 +66,7 @@ final class FolderLock implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException harmless) {
-            // The lock ends with the process at the latest.
+            // The operating system releases the lock at the latest when the process exits.
             return;
         }
     }

@@ -2,21 +2,24 @@ package io.waystation.store.lmdb.journal;
 
 import io.waystation.spi.log.FrameKind;
 
-/** The end of a log: what the next frame has to continue. For one thread. */
-final class Tail {
+/**
+ * The mutable end of a journal's log: the values from which the next frame must continue. Not
+ * thread-safe.
+ */
+final class LogEnd {
     long index;
     long term;
     long chain;
-    long life;
+    long incarnation;
 
-    /** Behind the last record. */
+    /** The log position after the last record. */
     long position;
 
-    /** Behind the last frame, in the last file; a multiple of 8. */
+    /** The offset after the last frame in the last file, which is a multiple of 8. */
     long offset;
 
-    static Tail before(FileHeader file) {
-        Tail tail = new Tail();
+    static LogEnd before(FileHeader file) {
+        LogEnd tail = new LogEnd();
         tail.index = file.firstIndex() - 1;
         tail.term = file.termBefore();
         tail.chain = file.chainBefore();
@@ -25,21 +28,21 @@ final class Tail {
         return tail;
     }
 
-    void set(Tail other) {
+    void set(LogEnd other) {
         index = other.index;
         term = other.term;
         chain = other.chain;
-        life = other.life;
+        incarnation = other.incarnation;
         position = other.position;
         offset = other.offset;
     }
 
-    /** Moves behind a frame at this offset. */
+    /** Advances past the frame at the given file offset. */
     void advance(FrameHeader frame, long at) {
         index = frame.index();
         term = frame.term();
         chain = frame.chain();
-        life = frame.life();
+        incarnation = frame.incarnation();
         offset = FrameHeader.padded(at + FrameHeader.LENGTH + frame.length());
         if (frame.kind() == FrameKind.RECORD.tag()) {
             position += frame.length();

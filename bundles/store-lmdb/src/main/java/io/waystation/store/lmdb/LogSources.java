@@ -3,8 +3,8 @@ package io.waystation.store.lmdb;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.env.StoreHealth;
-import io.waystation.store.lmdb.index.Holes;
-import io.waystation.store.lmdb.index.Progress;
+import io.waystation.store.lmdb.index.LogGaps;
+import io.waystation.store.lmdb.index.StoreProgress;
 import io.waystation.store.lmdb.journal.Journal;
 import io.waystation.store.lmdb.segment.Segments;
 import io.waystation.store.lmdb.tail.Tail;
@@ -12,15 +12,15 @@ import io.waystation.store.lmdb.tail.Tail;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the bytes of the log are: the newest in the tail, all that LMDB does not hold in the
- * journal, the rest in segments.
+ * The components from which a store reads its log. The tail caches the newest frames, the journal
+ * has all frames that are not yet in LMDB, and the segments have the rest.
  */
-record Sources(
+record LogSources(
         Tail tail,
         Segments segments,
         Journal journal,
-        Progress progress,
-        Holes holes,
+        StoreProgress progress,
+        LogGaps gaps,
         StoreHealth health) {
 
     /** Reads a frame from the journal, and records any damage that it finds. */

@@ -1,0 +1,110 @@
+package io.waystation.store.lmdb;
+
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Throttles appends early and gradually when LMDB falls behind, so that the journal does not fill
+ * up and block them abruptly. The log's writer thread calls {@link #throttle}, and the flusher
+ * thread reports the flush rate.
+ */
+final class WriteThrottle {
+    /** The fill ratio of the journal or the tail up to which appends are not throttled. */
+    private static final double THRESHOLD_RATIO = 0.5;
+
+    /**
+     * The maximum slowdown factor. Appends never stop completely, so the journal eventually fills
+     * if LMDB is stalled.
+     */
+    private static final double SLOWDOWN_MAX = 16;
+
+    private static final double EXCESS_AT_MAX_SLOWDOWN = SLOWDOWN_MAX / (1 + SLOWDOWN_MAX);
+    private static final double INITIAL_BYTES_PER_NS = 100e6 / 1e9;
+    private static final double SMOOTHING_FACTOR = 0.3;
+
+    /**
+     * The minimum delay. Shorter delays are accumulated, because parking a thread takes longer than
+     * they do.
+     */
+    private static final long WAIT_NS_MIN = 500_000;
+
+    private static final long WAIT_NS_MAX = 20_000_000;
+
+    private final LogSources sources;
+    private final long tailBytesMax;
+    private final long backlogBytesMin;
+    private volatile double bytesPerNs = INITIAL_BYTES_PER_NS;
+    private volatile long waitedNs;
+    private long pendingDelayNs;
+
+    /**
+     * Creates a throttle.
+     *
+     * @param backlogBytesMin the size of the unflushed backlog below which appends are never
+     *     throttled
+     */
+    WriteThrottle(LogSources sources, long tailBytesMax, long backlogBytesMin) {
+        this.sources = sources;
+        this.tailBytesMax = tailBytesMax;
+        this.backlogBytesMin = backlogBytesMin;
+    }
+
+    /** Records that a flush wrote the given number of bytes in the given time. */
+    void recordFlush(long bytes, long elapsedNs) {
+        double rate = (double) bytes / Math.max(1, elapsedNs);
+        bytesPerNs = bytesPerNs * (1 - SMOOTHING_FACTOR) + rate * SMOOTHING_FACTOR;
+    }
+
+    /** Delays the caller, if necessary, before it appends the given number of bytes. */
+    void throttle(long bytes) {
+        double excess = excessFill();
+        if (excess <= 0) {
+            pendingDelayNs = 0;
+            return;
+        }
+        pendingDelayNs =
+                (long)
+                        Math.min(
+                                pendingDelayNs + bytes / bytesPerNs * slowdown(excess),
+                                WAIT_NS_MAX);
+        if (pendingDelayNs >= WAIT_NS_MIN) {
+            long start = System.nanoTime();
+            LockSupport.parkNanos(pendingDelayNs);
+            long waited = System.nanoTime() - start;
+            pendingDelayNs = Math.max(0, pendingDelayNs - waited);
+            addWait(waited);
+        }
+    }
+
+    /**
+     * Returns the factor by which appends are made slower than the flush rate. The fill level
+     * settles where the factor is 1, or at a higher level that is still below full if the flush
+     * rate is overestimated.
+     */
+    static double slowdown(double excess) {
+        return excess < EXCESS_AT_MAX_SLOWDOWN ? excess / (1 - excess) : SLOWDOWN_MAX;
+    }
+
+    /**
+     * Returns how far the journal or the tail is filled beyond the threshold: 0 at the threshold, 1
+     * when full.
+     */
+    private double excessFill() {
+        long backlog = sources.progress().appliedPosition() - sources.segments().end().position();
+        if (backlog < backlogBytesMin) {
+            return 0;
+        }
+        double journal =
+                (double) sources.journal().bytesInUse() / sources.journal().bytesGuaranteed();
+        double tail = (double) sources.tail().bytesInUse() / tailBytesMax;
+        return (Math.max(journal, tail) - THRESHOLD_RATIO) / (1 - THRESHOLD_RATIO);
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    private void addWait(long ns) {
+        waitedNs += ns;
+    }
+
+    long waitedNs() {
+        return waitedNs;
+    }
+}
