@@ -56,7 +56,7 @@ public final class Admin {
 
     // --- the cluster
 
-    /** Broker groups and their addresses. */
+    /** Returns the cluster's broker groups and their addresses. */
     public ClusterInfo cluster() {
         return await(core.nameServers().cluster());
     }
@@ -105,7 +105,7 @@ public final class Admin {
     }
 
     private Map<String, String> runtime(String address, RemotingCommand request) {
-        return ask(address, request, answer -> TextTable.decode(answer.bodyBytes()));
+        return invoke(address, request, response -> TextTable.decode(response.bodyBytes()));
     }
 
     /**
@@ -131,8 +131,10 @@ public final class Admin {
         }
         RemotingCommand request =
                 JmsOperation.MANAGE.request(arguments.with(JmsField.NAME, command.name()));
-        return ask(
-                masters.iterator().next(), request, answer -> JmsFields.decode(answer.bodyBytes()));
+        return invoke(
+                masters.iterator().next(),
+                request,
+                response -> JmsFields.decode(response.bodyBytes()));
     }
 
     // --- topics
@@ -141,12 +143,15 @@ public final class Admin {
     public List<String> topics() {
         return await(
                 core.nameServers()
-                        .ask(
+                        .invoke(
                                 () -> request(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER),
-                                answer -> NameList.topics(answer.bodyBytes())));
+                                response -> NameList.topics(response.bodyBytes())));
     }
 
-    /** Settings of all topics, by name; where brokers differ, those of the first. */
+    /**
+     * Returns the settings of all topics by name. If brokers disagree, the first broker's settings
+     * are used.
+     */
     public Map<String, TopicConfig> topicSettings() {
         return topicSettings(Settings.unknown()).all();
     }
@@ -157,28 +162,28 @@ public final class Admin {
      * @return the argument if nothing has changed
      */
     public Settings<TopicConfig> topicSettings(Settings<TopicConfig> known) {
-        return renewed(known, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
+        return refreshSettings(known, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
     }
 
-    private <T> Settings<T> renewed(
-            Settings<T> known, int code, Function<byte[], Map<String, T>> read) {
+    private <T> Settings<T> refreshSettings(
+            Settings<T> known, int code, Function<byte[], Map<String, T>> decoder) {
         Map<String, Settings.Table<T>> tables = new LinkedHashMap<>();
         for (String address : masters()) {
-            Settings.Table<T> seen = known.of(address);
+            Settings.Table<T> cached = known.of(address);
             tables.put(
                     address,
-                    ask(
+                    invoke(
                             address,
-                            request(code).add(SettingsVersion.KNOWN, seen.version),
-                            answer -> {
-                                long version = answer.optionalLong(SettingsVersion.NOW, -1);
-                                return version >= 0 && version == seen.version
-                                        ? seen
+                            request(code).add(SettingsVersion.KNOWN, cached.version),
+                            response -> {
+                                long version = response.optionalLong(SettingsVersion.NOW, -1);
+                                return version >= 0 && version == cached.version
+                                        ? cached
                                         : new Settings.Table<>(
-                                                version, read.apply(answer.bodyBytes()));
+                                                version, decoder.apply(response.bodyBytes()));
                             }));
         }
-        return known.isOf(tables) ? known : new Settings<>(tables);
+        return known.consistsOf(tables) ? known : new Settings<>(tables);
     }
 
     /** Creates or updates a topic on every broker group. Omitted attributes keep their values. */
@@ -212,7 +217,7 @@ public final class Admin {
             if (attributes.length() > 0) {
                 request.add("attributes", attributes.toString());
             }
-            change(address, request);
+            update(address, request);
         }
     }
 
@@ -234,19 +239,19 @@ public final class Admin {
     /** Deletes a topic with its messages, on every broker group. */
     public void deleteTopic(String topic) {
         for (String address : masters()) {
-            change(address, request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
+            update(address, request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
         }
         core.routes().forget(topic);
         try {
             await(
                     core.nameServers()
-                            .ask(
+                            .invoke(
                                     () ->
                                             request(RequestCode.DELETE_TOPIC_IN_NAMESRV)
                                                     .add("topic", topic),
-                                    answer -> true));
+                                    response -> true));
         } catch (WaystationException e) {
-            // Name servers that learn it from the broker do not serve this.
+            // Name servers that learn of the deletion from the broker do not support this request.
             if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
             }
@@ -262,7 +267,7 @@ public final class Admin {
 
     /** Returns a topic's message count and incoming rate. */
     public MessageCount topicCount(String topic) {
-        return MessageCount.inTopic(topicTables(topic));
+        return MessageCount.ofTopic(topicTables(topic));
     }
 
     private List<TopicStatsTable> topicTables(String topic) {
@@ -271,24 +276,27 @@ public final class Admin {
         for (String address :
                 TopicRoute.of(topic, await(core.nameServers().route(topic))).masters().values()) {
             tables.add(
-                    ask(
+                    invoke(
                             address,
                             request(RequestCode.GET_TOPIC_STATS_INFO).add("topic", topic),
-                            answer -> TopicStatsTable.decode(answer.bodyBytes())));
+                            response -> TopicStatsTable.decode(response.bodyBytes())));
         }
         return tables;
     }
 
     // --- groups
 
-    /** Settings of all consumer groups, by name; where brokers differ, those of the first. */
+    /**
+     * Returns the settings of all consumer groups by name. If brokers disagree, the first broker's
+     * settings are used.
+     */
     public Map<String, SubscriptionGroupConfig> groups() {
         return groups(Settings.unknown()).all();
     }
 
     /** Refreshes an earlier result, like {@link #topicSettings(Settings)}. */
     public Settings<SubscriptionGroupConfig> groups(Settings<SubscriptionGroupConfig> known) {
-        return renewed(
+        return refreshSettings(
                 known,
                 RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
                 SubscriptionGroupConfig::decodeTable);
@@ -298,7 +306,7 @@ public final class Admin {
     public void putGroup(SubscriptionGroupConfig group) {
         ProducerOptions.checkedGroup(group.groupName());
         for (String address : masters()) {
-            change(
+            update(
                     address,
                     request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                             .withBody(group.encode()));
@@ -308,7 +316,7 @@ public final class Admin {
     /** Deletes a consumer group with its offsets, on every broker group. */
     public void deleteGroup(String group) {
         for (String address : masters()) {
-            change(
+            update(
                     address,
                     request(RequestCode.DELETE_SUBSCRIPTIONGROUP)
                             .add("groupName", group)
@@ -325,22 +333,22 @@ public final class Admin {
 
     /** Returns a group's lag and consumption rate. */
     public MessageCount groupCount(String group) {
-        return MessageCount.leftTo(consumeStats(group));
+        return MessageCount.ofGroup(consumeStats(group));
     }
 
     private List<ConsumeStats> consumeStats(String group) {
-        ConsumeStats none = new ConsumeStats(0, Collections.emptyMap());
+        ConsumeStats emptyStats = new ConsumeStats(0, Collections.emptyMap());
         List<ConsumeStats> all = new ArrayList<>();
         for (String address : masters()) {
             all.add(
                     orIfAbsent(
                             () ->
-                                    ask(
+                                    invoke(
                                             address,
                                             request(RequestCode.GET_CONSUME_STATS)
                                                     .add("consumerGroup", group),
-                                            answer -> ConsumeStats.decode(answer.bodyBytes())),
-                            none));
+                                            response -> ConsumeStats.decode(response.bodyBytes())),
+                            emptyStats));
         }
         return all;
     }
@@ -352,30 +360,31 @@ public final class Admin {
             groups.addAll(
                     orIfAbsent(
                             () ->
-                                    ask(
+                                    invoke(
                                             address,
                                             request(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO)
                                                     .add("topic", topic),
-                                            answer -> NameList.groups(answer.bodyBytes())),
+                                            response -> NameList.groups(response.bodyBytes())),
                             new ArrayList<>()));
         }
         return groups;
     }
 
-    /** The members of a group that are connected now. */
+    /** Returns the currently connected members of a consumer group. */
     public Collection<ClientConnection> members(String group) {
         Map<String, ClientConnection> members = new LinkedHashMap<>();
         for (String address : masters()) {
-            List<ClientConnection> some =
+            List<ClientConnection> connections =
                     orIfAbsent(
                             () ->
-                                    ask(
+                                    invoke(
                                             address,
                                             request(RequestCode.GET_CONSUMER_CONNECTION_LIST)
                                                     .add("consumerGroup", group),
-                                            answer -> ClientConnection.decode(answer.bodyBytes())),
+                                            response ->
+                                                    ClientConnection.decode(response.bodyBytes())),
                             new ArrayList<>());
-            some.forEach(member -> members.putIfAbsent(member.clientId(), member));
+            connections.forEach(member -> members.putIfAbsent(member.clientId(), member));
         }
         return members.values();
     }
@@ -416,7 +425,7 @@ public final class Admin {
         return messages.byBrokerId(brokerMessageId);
     }
 
-    /** The newest messages of a topic that have that key. */
+    /** Returns the newest messages of a topic that have the given key, at most {@code max}. */
     public List<ReceivedMessage> messagesByKey(String topic, String key, int max) {
         return messages.byKey(topic, key, max);
     }
@@ -447,7 +456,7 @@ public final class Admin {
         messages.sendAgain(group, queue, message, properties);
     }
 
-    // --- asking
+    // --- broker requests
 
     Set<String> masters() {
         Set<String> masters = cluster().masters();
@@ -457,19 +466,20 @@ public final class Admin {
         return masters;
     }
 
-    void change(String address, RemotingCommand request) {
-        ask(address, request, answer -> true);
+    void update(String address, RemotingCommand request) {
+        invoke(address, request, response -> true);
     }
 
-    <T> T ask(String address, RemotingCommand request, Function<RemotingCommand, T> read) {
+    <T> T invoke(String address, RemotingCommand request, Function<RemotingCommand, T> decoder) {
         return await(
                 core.brokers()
-                        .askForSuccess(address, request, core.options().callTimeoutMs(), read));
+                        .invokeForSuccess(
+                                address, request, core.options().callTimeoutMs(), decoder));
     }
 
-    static <T> T orIfAbsent(Supplier<T> ask, T ifAbsent) {
+    static <T> T orIfAbsent(Supplier<T> query, T ifAbsent) {
         try {
-            return ask.get();
+            return query.get();
         } catch (WaystationException e) {
             if (e.failure() == Failure.NOT_FOUND) {
                 return ifAbsent;

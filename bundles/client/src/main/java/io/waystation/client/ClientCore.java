@@ -22,16 +22,22 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What all parts of a client share: threads, connections, routes, membership. Any thread. */
+/**
+ * The resources that a client's producers and consumers share: threads, connections, routes and
+ * group membership. Thread-safe.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ClientCore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Waystation.class);
-    private static final long CALLBACKS_END_S = 3;
+    private static final long CALLBACK_SHUTDOWN_TIMEOUT_S = 3;
     private static final long FIRST_BACKOFF_MS = 10;
     private static final int BACKOFF_DOUBLINGS_MAX = 20;
 
-    /** Before a try after another while a broker may be taking over: little beside that time. */
+    /**
+     * The maximum retry backoff during a broker failover. It is small compared with the failover
+     * time.
+     */
     static final long BACKOFF_MS_MAX = 100;
 
     private final ClientOptions options;
@@ -43,13 +49,13 @@ final class ClientCore implements AutoCloseable {
     private final Connections brokers;
     private final Routes routes;
     private final Membership membership;
-    private final Set<AutoCloseable> parts = ConcurrentHashMap.newKeySet();
+    private final Set<AutoCloseable> resources = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     ClientCore(ClientOptions options) {
         this.options = options;
         io = new IoThreads("waystation-io", options.ioThreads());
-        timer = new ScheduledThreadPoolExecutor(1, threads("waystation-timer"));
+        timer = new ScheduledThreadPoolExecutor(1, threadFactory("waystation-timer"));
         timer.setRemoveOnCancelPolicy(true);
         callbacks =
                 new ThreadPoolExecutor(
@@ -58,7 +64,7 @@ final class ClientCore implements AutoCloseable {
                         0,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
-                        threads("waystation-callback"));
+                        threadFactory("waystation-callback"));
         membership = new Membership(this);
         client =
                 new RemotingClient(
@@ -71,17 +77,20 @@ final class ClientCore implements AutoCloseable {
         Connections names = new Connections(client, connectMs, this::nameServerConnected);
         nameServers = new NameServers(options, names);
         brokers = new Connections(client, connectMs, this::brokerConnected);
-        routes = new Routes(nameServers, brokers::drop);
-        every(options.routeRefreshMs(), routes::renewAll);
-        every(options.heartbeatMs(), membership::heartbeat);
+        routes = new Routes(nameServers, brokers::disconnect);
+        schedulePeriodic(options.routeRefreshMs(), routes::refreshAll);
+        schedulePeriodic(options.heartbeatMs(), membership::heartbeat);
     }
 
-    /** Who would have told of changes is gone: from now on another does. */
+    /**
+     * Refreshes all routes when this connection closes, so that another name server takes over
+     * sending route change notifications.
+     */
     private void nameServerConnected(String address, RemotingChannel channel) {
         channel.onClose(
                 () -> {
                     if (!closed) {
-                        later(() -> routes().renewAll(), BACKOFF_MS_MAX);
+                        schedule(() -> routes().refreshAll(), BACKOFF_MS_MAX);
                     }
                 });
     }
@@ -89,22 +98,22 @@ final class ClientCore implements AutoCloseable {
     private void routeChanged(RemotingChannel channel, RemotingCommand request) {
         String topic = request.requiredText("topic");
         if (routes.cached(topic) != null) {
-            routes.changed(topic).thenAccept(route -> membership.sharesChanged());
+            routes.changed(topic).thenAccept(route -> membership.triggerRebalance());
         }
     }
 
     private void brokerConnected(String address, RemotingChannel channel) {
-        membership.greet(channel);
+        membership.sendInitialHeartbeat(channel);
         channel.onClose(
                 () -> {
                     if (!closed) {
-                        routes.renewThrough(address);
+                        routes.refreshRoutesTo(address);
                     }
                 });
     }
 
-    /** Named daemon threads. */
-    static ThreadFactory threads(String name) {
+    /** Returns a factory for daemon threads with the given name prefix. */
+    static ThreadFactory threadFactory(String name) {
         AtomicInteger count = new AtomicInteger();
         return task -> {
             Thread thread = Executors.defaultThreadFactory().newThread(task);
@@ -142,8 +151,11 @@ final class ClientCore implements AutoCloseable {
         return closed;
     }
 
-    /** Runs something on the timer's thread; it must not block. Dropped when closed. */
-    void later(Runnable task, long delayMs) {
+    /**
+     * Schedules a task on the timer thread. The task must not block, and is dropped if the client
+     * is closed.
+     */
+    void schedule(Runnable task, long delayMs) {
         try {
             timer.schedule(guarded(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
@@ -152,20 +164,24 @@ final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * How long to wait before a try after another: 10 ms, then twice as long each time.
+     * Returns the retry backoff, which starts at 10 ms and doubles with each failure, up to {@code
+     * maxMs}.
      *
-     * @param failures so far, at least 1
+     * @param failures the number of failures so far, at least 1
      */
     static long backoffMs(int failures, long maxMs) {
         return Math.min(maxMs, FIRST_BACKOFF_MS << Math.min(failures - 1, BACKOFF_DOUBLINGS_MAX));
     }
 
-    ScheduledFuture<?> every(long periodMs, Runnable task) {
+    ScheduledFuture<?> schedulePeriodic(long periodMs, Runnable task) {
         return timer.scheduleWithFixedDelay(
                 guarded(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs users' code on a thread of callbacks; where they have ended, here. */
+    /**
+     * Runs user code on a callback thread, or on the calling thread if the callback executor has
+     * shut down.
+     */
     void callback(Runnable task) {
         try {
             callbacks.execute(guarded(task));
@@ -184,25 +200,25 @@ final class ClientCore implements AutoCloseable {
         };
     }
 
-    /** A producer or consumer that has to be closed before this. */
-    void opened(AutoCloseable part) {
+    /** Registers a producer or consumer, which is closed before the client closes. */
+    void register(AutoCloseable resource) {
         if (closed) {
             throw new WaystationException(Failure.CLOSED, "the client is closed");
         }
-        parts.add(part);
+        resources.add(resource);
     }
 
-    void closed(AutoCloseable part) {
-        parts.remove(part);
+    void unregister(AutoCloseable resource) {
+        resources.remove(resource);
     }
 
     @Override
     public void close() {
-        for (AutoCloseable part : parts) {
+        for (AutoCloseable resource : resources) {
             try {
-                part.close();
+                resource.close();
             } catch (Exception e) {
-                LOG.error("{} could not be closed", part, e);
+                LOG.error("{} could not be closed", resource, e);
             }
         }
         closed = true;
@@ -210,8 +226,9 @@ final class ClientCore implements AutoCloseable {
         client.close();
         callbacks.shutdown();
         try {
-            if (!callbacks.awaitTermination(CALLBACKS_END_S, TimeUnit.SECONDS)) {
-                LOG.warn("send callbacks are still running after {} s", CALLBACKS_END_S);
+            if (!callbacks.awaitTermination(CALLBACK_SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "send callbacks are still running after {} s", CALLBACK_SHUTDOWN_TIMEOUT_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

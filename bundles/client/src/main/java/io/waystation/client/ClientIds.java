@@ -9,9 +9,9 @@ import java.util.TimeZone;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Names for clients and messages. A message's has the form that RocketMQ tools read times from: 32
- * hex characters = address 4 bytes, process id 2, chance 4, ms since the start of the month 4,
- * count 2.
+ * Generates client ids and message ids. A message id has the format from which RocketMQ's tools
+ * extract a timestamp: 32 hex characters that encode the address (4 bytes), the process id (2), a
+ * random number (4), the milliseconds since the start of the month (4) and a counter (2).
  */
 final class ClientIds {
 
@@ -19,40 +19,40 @@ final class ClientIds {
     private static final int CHARS = 32;
     private static final int PREFIX_CHARS = 20;
 
-    private static final SecureRandom CHANCE = new SecureRandom();
+    private static final SecureRandom RANDOM = new SecureRandom();
     private static final byte[] ADDRESS = localAddress();
     private static final int PROCESS = processId();
     private static final char[] PREFIX = prefix();
-    private static final AtomicInteger COUNT = new AtomicInteger(CHANCE.nextInt());
+    private static final AtomicInteger COUNT = new AtomicInteger(RANDOM.nextInt());
 
     private static volatile long monthStartMs;
     private static volatile long monthEndMs;
 
     private ClientIds() {}
 
-    /** A new name for a client: {@code address@process#chance}. */
+    /** Returns a new client id of the form {@code address@process#random}. */
     static String clientId() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < ADDRESS.length; i++) {
             text.append(i == 0 ? "" : ".").append(ADDRESS[i] & 0xff);
         }
-        long chance = CHANCE.nextLong() & Long.MAX_VALUE;
-        return text.append('@').append(PROCESS).append('#').append(chance).toString();
+        long random = RANDOM.nextLong() & Long.MAX_VALUE;
+        return text.append('@').append(PROCESS).append('#').append(random).toString();
     }
 
-    /** A new name for a message; any thread. */
+    /** Returns a new message id. Thread-safe. */
     static String messageId(long nowMs) {
         if (nowMs >= monthEndMs || nowMs < monthStartMs) {
-            turnMonth(nowMs);
+            updateMonth(nowMs);
         }
         char[] text = new char[CHARS];
         System.arraycopy(PREFIX, 0, text, 0, PREFIX_CHARS);
-        put(text, PREFIX_CHARS, (int) (nowMs - monthStartMs), 8);
-        put(text, PREFIX_CHARS + 8, COUNT.getAndIncrement(), 4);
+        putHex(text, PREFIX_CHARS, (int) (nowMs - monthStartMs), 8);
+        putHex(text, PREFIX_CHARS + 8, COUNT.getAndIncrement(), 4);
         return new String(text);
     }
 
-    private static synchronized void turnMonth(long nowMs) {
+    private static synchronized void updateMonth(long nowMs) {
         Calendar month = Calendar.getInstance(TimeZone.getDefault());
         month.setTimeInMillis(nowMs);
         month.set(Calendar.DAY_OF_MONTH, 1);
@@ -71,14 +71,14 @@ final class ClientIds {
         for (byte b : ADDRESS) {
             address = address << 8 | (b & 0xff);
         }
-        put(text, 0, address, 8);
-        put(text, 8, PROCESS, 4);
-        put(text, 12, CHANCE.nextInt(), 8);
+        putHex(text, 0, address, 8);
+        putHex(text, 8, PROCESS, 4);
+        putHex(text, 12, RANDOM.nextInt(), 8);
         return text;
     }
 
-    /** The low bits of a number as that many hex digits. */
-    private static void put(char[] text, int at, int value, int digits) {
+    /** Writes the low bits of {@code value} as {@code digits} hex digits. */
+    private static void putHex(char[] text, int at, int value, int digits) {
         for (int i = 0; i < digits; i++) {
             text[at + i] = HEX[(value >>> (4 * (digits - 1 - i))) & 0xf];
         }
@@ -91,11 +91,11 @@ final class ClientIds {
                 return address;
             }
         } catch (UnknownHostException e) {
-            // A host without a name of its own: chance tells its ids from others'.
+            // The host name does not resolve, so a random address keeps this host's ids unique.
         }
-        byte[] chance = new byte[Integer.BYTES];
-        CHANCE.nextBytes(chance);
-        return chance;
+        byte[] random = new byte[Integer.BYTES];
+        RANDOM.nextBytes(random);
+        return random;
     }
 
     private static int processId() {
@@ -103,7 +103,7 @@ final class ClientIds {
         try {
             return Integer.parseInt(name.substring(0, Math.max(0, name.indexOf('@'))));
         } catch (NumberFormatException e) {
-            return CHANCE.nextInt() >>> 1;
+            return RANDOM.nextInt() >>> 1;
         }
     }
 }

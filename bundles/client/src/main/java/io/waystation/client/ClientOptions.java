@@ -30,10 +30,10 @@ public final class ClientOptions {
     }
 
     /**
-     * Options with defaults.
+     * Returns default options for the given name servers.
      *
-     * @param nameServers {@code host:port}, several joined by {@code ;} or {@code ,}
-     * @throws IllegalArgumentException if there is none, or one is not {@code host:port}
+     * @param nameServers {@code host:port} addresses, separated by {@code ;} or {@code ,}
+     * @throws IllegalArgumentException if the list is empty or an address is not {@code host:port}
      */
     public static ClientOptions of(String nameServers) {
         List<String> list = new ArrayList<>();
@@ -86,22 +86,22 @@ public final class ClientOptions {
         return this;
     }
 
-    /** Threads for the connections; default 1, which is enough for some 100,000 messages/s. */
+    /** Sets the number of I/O threads; default 1, which is enough for about 100,000 messages/s. */
     public ClientOptions ioThreads(int count) {
         ioThreads = positive(count, "ioThreads");
         return this;
     }
 
-    /** Threads that complete the futures of asynchronous sends; default 2. */
+    /** Sets the number of threads that complete the futures of asynchronous sends; default 2. */
     public ClientOptions callbackThreads(int count) {
         callbackThreads = positive(count, "callbackThreads");
         return this;
     }
 
-    /** Access key and secret key, for a cluster with access control; default: none. */
+    /** Sets the access key and secret key for a cluster with access control; default: none. */
     public ClientOptions credentials(Credentials keys) {
-        Optional<Credentials> always = Optional.of(keys);
-        return credentials(() -> always);
+        Optional<Credentials> fixed = Optional.of(keys);
+        return credentials(() -> fixed);
     }
 
     /**
@@ -115,7 +115,8 @@ public final class ClientOptions {
     }
 
     /**
-     * TLS to name servers and brokers, such as {@code TlsOptions.trusting(caFile)}; default: none.
+     * Sets the TLS options for connections to name servers and brokers, such as {@code
+     * TlsOptions.trusting(caFile)}; default: no TLS.
      */
     public ClientOptions tls(TlsOptions options) {
         tls = options;

@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Messages in any order, as many at a time as there are threads. */
+/** Delivers messages to the listener concurrently and in any order, one per consumer thread. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ConcurrentDeliverer implements Deliverer {
 
@@ -35,8 +35,9 @@ final class ConcurrentDeliverer implements Deliverer {
     }
 
     @Override
-    public boolean mayLeave(QueueReader reader) {
-        // The next owner may get again what still runs here: at least once.
+    public boolean tryRelease(QueueReader reader) {
+        // Delivery is at least once, so the next owner may receive messages that are still being
+        // processed here.
         return true;
     }
 
@@ -66,7 +67,7 @@ final class ConcurrentDeliverer implements Deliverer {
                                 delivery.reader.done(delivery);
                             } else {
                                 LOG.debug("send-back failed: {}", delivery.message, failure);
-                                core.later(
+                                core.schedule(
                                         () -> threads.execute(() -> consume(delivery)),
                                         options.redeliverMs());
                             }

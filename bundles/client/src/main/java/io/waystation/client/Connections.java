@@ -18,9 +18,9 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /**
- * One connection per server, opened when first needed and again after it was lost; where none could
- * be opened just now, calls fail at once instead of waiting again. Methods: any thread, none
- * blocks.
+ * A pool with one connection per server. A connection is opened on first use and reopened after it
+ * is lost. Shortly after a failed connect, calls fail immediately instead of waiting again.
+ * Thread-safe; no method blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connections {
@@ -33,7 +33,10 @@ final class Connections {
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();
 
     /**
-     * @param onOpen is told of each new connection on its I/O thread, before anything is sent on it
+     * Creates an empty pool.
+     *
+     * @param onOpen called for each new connection on its I/O thread, before anything is sent on
+     *     the connection
      */
     Connections(
             RemotingClient client,
@@ -44,7 +47,7 @@ final class Connections {
         this.onOpen = onOpen;
     }
 
-    /** Sends a request; the response is the caller's to release. */
+    /** Sends a request. The caller must release the response. */
     CompletableFuture<RemotingCommand> call(
             String address, RemotingCommand request, long timeoutMs) {
         CompletableFuture<RemotingChannel> opening = slot(address).channel();
@@ -52,22 +55,24 @@ final class Connections {
             return opening.join().call(request, timeoutMs);
         }
         long startNs = System.nanoTime();
-        CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
+        CompletableFuture<RemotingCommand> result = new CompletableFuture<>();
         opening.whenComplete(
                 (channel, failure) -> {
                     if (failure != null) {
                         request.release();
-                        answer.completeExceptionally(failure);
+                        result.completeExceptionally(failure);
                         return;
                     }
                     long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
                     channel.call(request, Math.max(1, timeoutMs - waitedMs))
-                            .whenComplete((response, lost) -> pass(response, lost, answer));
+                            .whenComplete(
+                                    (response, error) ->
+                                            completeOrRelease(response, error, result));
                 });
-        return answer;
+        return result;
     }
 
-    private static void pass(
+    private static void completeOrRelease(
             @Nullable RemotingCommand response,
             @Nullable Throwable failure,
             CompletableFuture<RemotingCommand> to) {
@@ -79,12 +84,12 @@ final class Connections {
     }
 
     /**
-     * Sends a request and reads its response, which is released then.
+     * Sends a request, decodes the response and releases it. The future always fails with a {@link
+     * WaystationException}.
      *
-     * @param read may throw {@link io.waystation.wire.WireException}; the future then fails, as for
-     *     everything else, with {@link WaystationException}
+     * @param read decodes the response; may throw {@link io.waystation.wire.WireException}
      */
-    <T> CompletableFuture<T> ask(
+    <T> CompletableFuture<T> invoke(
             String address,
             RemotingCommand request,
             long timeoutMs,
@@ -105,23 +110,26 @@ final class Connections {
                         });
     }
 
-    /** {@link #ask} where success is the only good answer. */
-    <T> CompletableFuture<T> askForSuccess(
+    /**
+     * Sends a request like {@link #invoke}, and fails unless the response code is {@code SUCCESS}.
+     */
+    <T> CompletableFuture<T> invokeForSuccess(
             String address,
             RemotingCommand request,
             long timeoutMs,
             Function<RemotingCommand, T> read) {
-        return ask(address, request, timeoutMs, response -> read.apply(succeeded(response)));
+        return invoke(
+                address, request, timeoutMs, response -> read.apply(requireSuccess(response)));
     }
 
-    static RemotingCommand succeeded(RemotingCommand response) {
+    static RemotingCommand requireSuccess(RemotingCommand response) {
         if (response.code() != ResponseCode.SUCCESS) {
             throw Failures.of(response);
         }
         return response;
     }
 
-    /** Sends a request that gets no answer; dropped where no connection is open. */
+    /** Sends a one-way request. The request is dropped if no connection is open. */
     void sendOneWay(String address, RemotingCommand request) {
         CompletableFuture<RemotingChannel> opening = slot(address).channel();
         if (opening.isDone() && !opening.isCompletedExceptionally()) {
@@ -132,13 +140,13 @@ final class Connections {
     }
 
     /**
-     * Closes the connection to a server, opened or not: what waits for it fails, the next call
-     * opens a new one.
+     * Closes the connection to a server, even if it is still being opened. Pending requests fail,
+     * and the next call opens a new connection.
      */
-    void drop(String address) {
+    void disconnect(String address) {
         Slot slot = slots.get(address);
         if (slot != null) {
-            slot.drop();
+            slot.disconnect();
         }
     }
 
@@ -148,8 +156,8 @@ final class Connections {
     }
 
     private Slot slot(String address) {
-        Slot known = slots.get(address);
-        return known == null ? slots.computeIfAbsent(address, Slot::new) : known;
+        Slot existing = slots.get(address);
+        return existing == null ? slots.computeIfAbsent(address, Slot::new) : existing;
     }
 
     /** The connection to one server. */
@@ -188,7 +196,7 @@ final class Connections {
                             (channel, failure) -> {
                                 if (failure != null) {
                                     failed();
-                                    opened.completeExceptionally(unconnected(failure));
+                                    opened.completeExceptionally(connectFailure(failure));
                                 } else if (opened.isDone()) {
                                     channel.close();
                                 } else {
@@ -205,7 +213,7 @@ final class Connections {
             failedNs = System.nanoTime();
         }
 
-        private WaystationException unconnected(@Nullable Throwable cause) {
+        private WaystationException connectFailure(@Nullable Throwable cause) {
             return new WaystationException(
                     Failure.UNAVAILABLE,
                     WaystationException.NO_RESPONSE,
@@ -213,13 +221,13 @@ final class Connections {
                     cause);
         }
 
-        void drop() {
+        void disconnect() {
             CompletableFuture<RemotingChannel> current;
             synchronized (this) {
                 current = opening;
                 opening = null;
             }
-            if (current != null && !current.completeExceptionally(unconnected(null))) {
+            if (current != null && !current.completeExceptionally(connectFailure(null))) {
                 current.thenAccept(RemotingChannel::close);
             }
         }

@@ -23,7 +23,7 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerOptions options;
     private final ThreadPoolExecutor threads;
     private final GroupQueues queues;
-    private final Thread keeper;
+    private final Thread coordinator;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     Consumer(ClientCore core, ConsumerOptions options, MessageListener listener) {
@@ -38,19 +38,21 @@ public final class Consumer implements AutoCloseable {
                         options.threads(),
                         MS_PER_S,
                         TimeUnit.MILLISECONDS,
-                        // Bounded by what the readers hold.
+                        // The queue readers' buffer limits bound the size of this queue.
                         new LinkedBlockingQueue<>(),
-                        ClientCore.threads("waystation-" + options.group()));
+                        ClientCore.threadFactory("waystation-" + options.group()));
         threads.allowCoreThreadTimeOut(true);
         queues = new GroupQueues(core, options, listener, threads);
-        core.membership().join(options.group(), new Voice());
-        core.opened(this);
-        keeper = ClientCore.threads("waystation-keeper-" + options.group()).newThread(queues::keep);
-        keeper.start();
+        core.membership().join(options.group(), new GroupMember());
+        core.register(this);
+        coordinator =
+                ClientCore.threadFactory("waystation-keeper-" + options.group())
+                        .newThread(queues::runCoordinator);
+        coordinator.start();
     }
 
-    /** What brokers see and tell. */
-    private final class Voice implements Membership.Member {
+    /** Describes this consumer in heartbeats and handles broker notifications. */
+    private final class GroupMember implements Membership.Member {
 
         @Override
         public ConsumerData describe() {
@@ -63,7 +65,7 @@ public final class Consumer implements AutoCloseable {
         }
 
         @Override
-        public void sharesChanged() {
+        public void triggerRebalance() {
             queues.rebalanceSoon();
         }
 
@@ -91,13 +93,13 @@ public final class Consumer implements AutoCloseable {
         queues.stop();
         threads.shutdown();
         try {
-            keeper.join(core.options().callTimeoutMs());
+            coordinator.join(core.options().callTimeoutMs());
             threads.awaitTermination(options.closeTimeoutMs(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        queues.leaveAll();
+        queues.releaseAll();
         core.membership().leave(options.group());
-        core.closed(this);
+        core.unregister(this);
     }
 }

@@ -68,7 +68,7 @@ public final class ConsumerOptions {
         return this;
     }
 
-    /** A subscription as of now. */
+    /** Creates a subscription whose version is the current time. */
     static SubscriptionData subscription(String topic, String expression, String type) {
         String problem = Names.topicProblem(topic);
         if (problem != null) {
@@ -106,7 +106,10 @@ public final class ConsumerOptions {
         return this;
     }
 
-    /** Where to begin in a queue that the group has no offset for; default: the latest. */
+    /**
+     * Sets where to start in a queue for which the group has no committed offset; default: the
+     * latest offset.
+     */
     public ConsumerOptions startFrom(StartFrom start) {
         startFrom = start;
         return this;
@@ -184,7 +187,9 @@ public final class ConsumerOptions {
         return broadcasting;
     }
 
-    /** Of a broadcasting member that keeps its offsets. */
+    /**
+     * Returns the offset file of a broadcasting consumer, or null if its offsets are not persisted.
+     */
     @Nullable Path offsetFile() {
         return offsetFile;
     }

@@ -2,12 +2,15 @@ package io.waystation.client;
 
 import java.util.List;
 
-/** How messages come from the queues to the listener. Called on I/O threads; must not block. */
+/** Passes pulled messages to the listener. Called on I/O threads; must not block. */
 interface Deliverer {
 
-    /** Takes messages over that were pulled, in the order of their queue. */
+    /** Accepts pulled messages for delivery, in queue order. */
     void deliver(QueueReader reader, List<Delivery> deliveries);
 
-    /** A queue is this member's no more; false if its listener still runs and has to be awaited. */
-    boolean mayLeave(QueueReader reader);
+    /**
+     * Prepares to release a queue that is no longer assigned to this member. Returns false if the
+     * caller must wait for a running listener.
+     */
+    boolean tryRelease(QueueReader reader);
 }

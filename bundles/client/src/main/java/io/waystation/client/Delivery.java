@@ -7,7 +7,7 @@ final class Delivery {
     final ReceivedMessage message;
     boolean done;
 
-    /** Calls of the listener, of an ordered consumer, that failed. */
+    /** The number of failed listener calls. Only ordered consumers count them. */
     int failures;
 
     Delivery(QueueReader reader, ReceivedMessage message) {

@@ -1,6 +1,6 @@
 package io.waystation.client;
 
-/** What a broker group's master reports before the group is deleted. Immutable. */
+/** The drain status that a broker group's master reports before the group is deleted. Immutable. */
 public final class DrainStatus {
     private final boolean isDraining;
     private final boolean hasJmsData;

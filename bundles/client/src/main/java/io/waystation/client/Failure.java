@@ -1,24 +1,18 @@
 package io.waystation.client;
 
 /**
- * What kind of failure it was, which says what became of the request and who tries again.
+ * The category of a failure, which determines whether the request was applied and whether the
+ * client retries it.
  *
  * <table>
- * <caption>What is retried, by the client, until the deadline of the operation</caption>
- * <tr><th>failure</th><th>carried out?</th><th>retried?</th><th>why</th></tr>
- * <tr><td>{@link #REFUSED}</td><td>no</td><td>sends that are not permitted, with a fresh
- *     route</td><td>anything else is refused again</td></tr>
- * <tr><td>{@link #NOT_FOUND}</td><td>no</td><td>sends, with a fresh route</td><td>a route may be
- *     older than the topic</td></tr>
- * <tr><td>{@link #UNAVAILABLE}</td><td>no</td><td>yes, elsewhere first</td><td>it was not sent, or
- *     its receiver does not serve now</td></tr>
- * <tr><td>{@link #OVERLOADED}</td><td>no</td><td>if the broker was busy: yes, later</td><td>where
- *     the bounds of this client are reached, only the caller can send less</td></tr>
- * <tr><td>{@link #UNCERTAIN}</td><td>perhaps</td><td>reads: yes; sends: unless {@link
- *     ProducerOptions#resendUncertain} is false; other changes: never</td><td>a second try can do
- *     it twice</td></tr>
- * <tr><td>{@link #CLOSED}</td><td>no</td><td>never</td><td>this client or producer was
- *     closed</td></tr>
+ * <caption>Automatic retries, until the operation's deadline</caption>
+ * <tr><th>failure</th><th>applied?</th><th>retried?</th><th>reason</th></tr>
+ * <tr><td>{@link #REFUSED}</td><td>no</td><td>only sends that are not permitted, with a refreshed route</td><td>other requests would be refused again</td></tr>
+ * <tr><td>{@link #NOT_FOUND}</td><td>no</td><td>only sends, with a refreshed route</td><td>the cached route may predate the topic</td></tr>
+ * <tr><td>{@link #UNAVAILABLE}</td><td>no</td><td>yes, preferably on another server</td><td>the request was not sent, or the server is not serving</td></tr>
+ * <tr><td>{@link #OVERLOADED}</td><td>no</td><td>only if the broker was busy, after a backoff</td><td>if a client limit is reached, only the caller can reduce the load</td></tr>
+ * <tr><td>{@link #UNCERTAIN}</td><td>unknown</td><td>reads: yes; sends: unless {@link ProducerOptions#resendUncertain} is false; other changes: never</td><td>a retry can apply the request twice</td></tr>
+ * <tr><td>{@link #CLOSED}</td><td>no</td><td>never</td><td>the client or producer was closed</td></tr>
  * </table>
  */
 public enum Failure {

@@ -13,12 +13,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Puts what goes wrong below into the one family that users see. Stateless. */
+/** Converts transport errors and error responses to {@link WaystationException}. Stateless. */
 final class Failures {
 
     private Failures() {}
 
-    /** The failure behind whatever a future or a call gave. */
+    /** Unwraps and classifies an exception from a future or a call. */
     static WaystationException of(Throwable thrown) {
         Throwable cause = thrown;
         while (cause instanceof CompletionException || cause instanceof ExecutionException) {
@@ -41,7 +41,7 @@ final class Failures {
         }
         if (cause instanceof WireException
                 && ((WireException) cause).responseCode() == ResponseCode.MESSAGE_ILLEGAL) {
-            // Too long for a frame: it was not sent.
+            // The request exceeded the maximum frame size, so it was not sent.
             return new WaystationException(
                     Failure.REFUSED, WaystationException.NO_RESPONSE, message, cause);
         }
@@ -63,7 +63,7 @@ final class Failures {
         }
     }
 
-    /** The failure that a response with a code other than success is. */
+    /** Converts an error response to an exception. */
     static WaystationException of(RemotingCommand response) {
         int code = response.code();
         String remark = response.remark();
@@ -92,7 +92,8 @@ final class Failures {
             case ResponseCode.NO_MESSAGE:
                 return Failure.NOT_FOUND;
             case ResponseCode.SYSTEM_ERROR:
-                // A broker answers this, too, when replicas were lost under way: it may be stored.
+                // A broker also returns this code if it lost replicas during the write, so the
+                // message may be stored.
                 return Failure.UNCERTAIN;
             default:
                 return Failure.REFUSED;
@@ -104,7 +105,7 @@ final class Failures {
         try {
             return future.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw asSeenHere(of(e));
+            throw withCallerStack(of(e));
         } catch (TimeoutException e) {
             throw new WaystationException(
                     Failure.UNCERTAIN, "no response after " + timeoutMs + " ms");
@@ -115,8 +116,8 @@ final class Failures {
         }
     }
 
-    /** The same failure with the stack of the caller, who is the one that can act on it. */
-    private static WaystationException asSeenHere(WaystationException e) {
+    /** Wraps a failure in a new exception that has the caller's stack trace. */
+    private static WaystationException withCallerStack(WaystationException e) {
         return new WaystationException(e.failure(), e.responseCode(), message(e), e);
     }
 

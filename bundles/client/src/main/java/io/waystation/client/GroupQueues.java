@@ -28,17 +28,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The queues of one group's member: shared out among the members, locked where order matters, their
- * offsets committed. One thread of its own does all that, in {@link #keep}; it may wait for
- * answers.
+ * Manages the queues of one consumer group member: rebalances them, locks them for ordered
+ * consumption and commits their offsets. A dedicated coordinator thread does this work in {@link
+ * #runCoordinator}, and may block on responses.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class GroupQueues {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
-    /** When sharing out did not wholly succeed. */
-    private static final long AGAIN_MS = 500;
+    /** The retry delay after an incomplete rebalance. */
+    private static final long REBALANCE_RETRY_MS = 500;
 
     private final ClientCore core;
     private final ConsumerOptions options;
@@ -48,8 +48,10 @@ final class GroupQueues {
     private final Map<String, SubscriptionData> subscriptions;
     private final Map<MessageQueue, QueueReader> readers = new ConcurrentHashMap<>();
 
-    /** Null if the brokers keep the group's. */
-    private final @Nullable OwnOffsets ownOffsets;
+    /**
+     * The local offsets of a broadcasting consumer; null if the brokers store the group's offsets.
+     */
+    private final @Nullable LocalOffsets localOffsets;
 
     // Guarded by this.
     private boolean stopped;
@@ -62,7 +64,7 @@ final class GroupQueues {
         this.core = core;
         this.options = options;
         calls = new QueueCalls(core, !options.isBroadcasting());
-        ownOffsets = options.isBroadcasting() ? new OwnOffsets(options.offsetFile()) : null;
+        localOffsets = options.isBroadcasting() ? new LocalOffsets(options.offsetFile()) : null;
         Executor guarded = task -> executeOrDrop(threads, task);
         if (options.isOrdered() && !options.isBroadcasting()) {
             OrderedDeliverer ordered = new OrderedDeliverer(core, options, listener, guarded);
@@ -82,7 +84,10 @@ final class GroupQueues {
         subscriptions = Collections.unmodifiableMap(all);
     }
 
-    /** What comes after the threads have ended is not committed and comes again. */
+    /**
+     * Runs a delivery, or drops it if the executor has shut down. A dropped message is not
+     * committed, so it is redelivered.
+     */
     private static void executeOrDrop(Executor threads, Runnable task) {
         try {
             threads.execute(task);
@@ -91,7 +96,7 @@ final class GroupQueues {
         }
     }
 
-    /** All topics, the group's retry topic included. */
+    /** Returns the subscriptions by topic, including the group's retry topic. */
     Map<String, SubscriptionData> subscriptions() {
         return subscriptions;
     }
@@ -104,20 +109,22 @@ final class GroupQueues {
         return deliverer instanceof OrderedDeliverer;
     }
 
-    // --- the keeper's thread
+    // --- coordinator thread
 
-    /** Does what is due until {@link #stop}. */
-    void keep() {
+    /**
+     * Runs rebalances, lock renewals and commits as they become due, until {@link #stop} is called.
+     */
+    void runCoordinator() {
         while (awaitWork()) {
             try {
                 work();
             } catch (RuntimeException e) {
-                // The thread goes on: what was not done is due again.
+                // The thread must survive the failure; the unfinished work is retried.
                 LOG.warn(
                         "failed to rebalance or commit for group {}: {}",
                         options.group(),
                         e.toString());
-                again();
+                scheduleRebalanceRetry();
             }
         }
     }
@@ -146,7 +153,7 @@ final class GroupQueues {
         if (isDue(Work.REBALANCE)) {
             boolean complete = rebalance();
             if (!complete) {
-                again();
+                scheduleRebalanceRetry();
             }
         }
         if (locking() && isDue(Work.LOCK)) {
@@ -163,7 +170,7 @@ final class GroupQueues {
         COMMIT
     }
 
-    /** True if it is time for it; then its next time is set. */
+    /** Returns whether the task is due, and if so schedules its next run. */
     private synchronized boolean isDue(Work work) {
         long nowNs = System.nanoTime();
         switch (work) {
@@ -188,11 +195,11 @@ final class GroupQueues {
         }
     }
 
-    private synchronized void again() {
-        rebalanceAtNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(AGAIN_MS);
+    private synchronized void scheduleRebalanceRetry() {
+        rebalanceAtNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REBALANCE_RETRY_MS);
     }
 
-    /** Any thread: members have come or gone. */
+    /** Requests an immediate rebalance because members have joined or left. Thread-safe. */
     synchronized void rebalanceSoon() {
         rebalanceAtNs = System.nanoTime();
         notifyAll();
@@ -206,33 +213,37 @@ final class GroupQueues {
         readers.values().forEach(QueueReader::startLeaving);
     }
 
-    // --- sharing out
+    // --- rebalancing
 
-    /** False if it has to be done again soon. */
+    /**
+     * Rebalances all subscribed topics. Returns false if the rebalance is incomplete and must be
+     * retried soon.
+     */
     private boolean rebalance() {
         Map<String, TopicRoute> routes = new LinkedHashMap<>();
         boolean complete = true;
         for (String topic : subscriptions.keySet()) {
             TopicRoute route = route(topic);
             if (route == null) {
-                // A retry topic may come later; any other is missed.
+                // A retry topic may not exist yet. Any other missing route makes the rebalance
+                // incomplete.
                 complete &= Names.isRetryTopic(topic);
             } else {
                 routes.put(topic, route);
             }
         }
-        // Brokers have to know this member before they are asked for the members.
+        // The heartbeat registers this member, so that the brokers' member lists include it.
         Failures.await(core.membership().heartbeat(), core.options().awaitMs());
         for (SubscriptionData subscription : subscriptions.values()) {
             TopicRoute route = routes.get(subscription.topic());
             if (route != null) {
                 List<MessageQueue> all = route.readable();
-                List<MessageQueue> mine = options.isBroadcasting() ? all : share(route);
-                complete &= mine != null && take(subscription, mine);
+                List<MessageQueue> assigned = options.isBroadcasting() ? all : allocate(route);
+                complete &= assigned != null && applyAssignment(subscription, assigned);
             }
         }
         long bytes = options.bufferBytes() / Math.max(1, readers.size());
-        readers.values().forEach(reader -> reader.bound(bytes));
+        readers.values().forEach(reader -> reader.setBufferLimit(bytes));
         return complete;
     }
 
@@ -245,13 +256,16 @@ final class GroupQueues {
         }
     }
 
-    /** This member's queues, or null if the members are not known now: all stays as it is. */
-    private @Nullable List<MessageQueue> share(TopicRoute route) {
-        String me = core.options().clientId();
+    /**
+     * Returns the queues assigned to this member, or null if the member list is unavailable and the
+     * assignment must stay unchanged.
+     */
+    private @Nullable List<MessageQueue> allocate(TopicRoute route) {
+        String clientId = core.options().clientId();
         for (String address : route.masters().values()) {
             List<String> members = members(address);
-            if (members != null && members.contains(me)) {
-                return Allocation.average(route.readable(), members, me);
+            if (members != null && members.contains(clientId)) {
+                return QueueAllocation.average(route.readable(), members, clientId);
             }
         }
         return null;
@@ -261,16 +275,16 @@ final class GroupQueues {
         try {
             return Failures.await(
                     core.brokers()
-                            .ask(
+                            .invoke(
                                     address,
                                     RemotingCommand.request(
                                                     RequestCode.GET_CONSUMER_LIST_BY_GROUP,
                                                     Serialization.BINARY)
                                             .add("consumerGroup", options.group()),
                                     core.options().callTimeoutMs(),
-                                    answer ->
-                                            answer.code() == ResponseCode.SUCCESS
-                                                    ? NameList.consumers(answer.bodyBytes())
+                                    response ->
+                                            response.code() == ResponseCode.SUCCESS
+                                                    ? NameList.consumers(response.bodyBytes())
                                                     : Collections.<String>emptyList()),
                     core.options().awaitMs());
         } catch (WaystationException e) {
@@ -279,22 +293,25 @@ final class GroupQueues {
         }
     }
 
-    /** Leaves what is not mine and begins what is new; false if something of that failed. */
-    private boolean take(SubscriptionData subscription, List<MessageQueue> mine) {
+    /**
+     * Releases revoked queues and starts reading newly assigned ones. Returns false if any step
+     * failed.
+     */
+    private boolean applyAssignment(SubscriptionData subscription, List<MessageQueue> assigned) {
         boolean complete = true;
         for (QueueReader reader : new ArrayList<>(readers.values())) {
-            boolean leaves = !mine.contains(reader.queue) || reader.isLeaving();
-            if (reader.queue.topic().equals(subscription.topic()) && leaves) {
-                complete &= leave(reader);
+            boolean revoked = !assigned.contains(reader.queue) || reader.isLeaving();
+            if (reader.queue.topic().equals(subscription.topic()) && revoked) {
+                complete &= release(reader);
             }
         }
-        for (MessageQueue queue : mine) {
-            complete &= readers.containsKey(queue) || begin(queue, subscription);
+        for (MessageQueue queue : assigned) {
+            complete &= readers.containsKey(queue) || startReader(queue, subscription);
         }
         return complete;
     }
 
-    private boolean begin(MessageQueue queue, SubscriptionData subscription) {
+    private boolean startReader(MessageQueue queue, SubscriptionData subscription) {
         QueueReader reader = new QueueReader(core, options, queue, subscription, calls, deliverer);
         if (locking() && !locks.lock(reader)) {
             return false;
@@ -304,7 +321,8 @@ final class GroupQueues {
             if (add(reader)) {
                 reader.start(offset);
             } else if (locking()) {
-                // Nobody else would: leaving goes by the readers.
+                // The consumer has stopped, and shutdown unlocks only queues that have a registered
+                // reader.
                 locks.unlock(queue);
             }
             return true;
@@ -314,7 +332,7 @@ final class GroupQueues {
         }
     }
 
-    /** False when this member has stopped meanwhile. */
+    /** Registers a reader. Returns false if this member has stopped in the meantime. */
     private synchronized boolean add(QueueReader reader) {
         if (!stopped) {
             readers.put(reader.queue, reader);
@@ -324,15 +342,15 @@ final class GroupQueues {
 
     private long firstOffset(MessageQueue queue) {
         OptionalLong committed =
-                ownOffsets == null
+                localOffsets == null
                         ? await(calls.committed(options.group(), queue))
-                        : ownOffsets.get(queue);
+                        : localOffsets.get(queue);
         if (committed.isPresent()) {
             return committed.getAsLong();
         }
         long first = startOffset(queue);
-        if (ownOffsets != null) {
-            ownOffsets.put(queue, first);
+        if (localOffsets != null) {
+            localOffsets.put(queue, first);
         }
         return first;
     }
@@ -347,12 +365,14 @@ final class GroupQueues {
                 : await(calls.maxOffset(queue));
     }
 
-    // --- leaving and committing
+    // --- releasing queues and committing offsets
 
-    /** Leaves a queue, unless its listener runs and has to be awaited. */
-    private boolean leave(QueueReader reader) {
+    /**
+     * Commits and releases a queue. Returns false if the caller must wait for a running listener.
+     */
+    private boolean release(QueueReader reader) {
         reader.startLeaving();
-        if (!deliverer.mayLeave(reader)) {
+        if (!deliverer.tryRelease(reader)) {
             return false;
         }
         readers.remove(reader.queue);
@@ -371,19 +391,19 @@ final class GroupQueues {
         return true;
     }
 
-    /** After the threads of the listener have ended: commits and gives up everything. */
-    void leaveAll() {
-        readers.values().forEach(this::leave);
-        if (ownOffsets != null) {
-            ownOffsets.write();
+    /** Commits and releases all queues. Called after the listener threads have terminated. */
+    void releaseAll() {
+        readers.values().forEach(this::release);
+        if (localOffsets != null) {
+            localOffsets.write();
         }
     }
 
     private CompletableFuture<Void> commit(MessageQueue queue, long offset) {
-        if (ownOffsets == null) {
+        if (localOffsets == null) {
             return calls.commit(options.group(), queue, offset);
         }
-        ownOffsets.put(queue, offset);
+        localOffsets.put(queue, offset);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -393,15 +413,18 @@ final class GroupQueues {
             if (offset != null) {
                 commit(reader.queue, offset)
                         .thenAccept(done -> reader.committed(offset))
-                        .exceptionally(later -> null);
+                        .exceptionally(ignored -> null);
             }
         }
-        if (ownOffsets != null) {
-            ownOffsets.write();
+        if (localOffsets != null) {
+            localOffsets.write();
         }
     }
 
-    /** On an I/O thread: an operator has moved offsets. The readers begin again there. */
+    /**
+     * Applies an operator's offset reset: the affected readers restart at the new offsets. Called
+     * on an I/O thread.
+     */
     void reset(Map<MessageQueue, Long> offsets) {
         offsets.forEach(
                 (queue, offset) -> {

@@ -28,59 +28,61 @@ public final class GroupTopics {
         this.master = master;
     }
 
-    /** Settings of all its topics, by name. */
+    /** Returns the settings of all topics on this broker group, by name. */
     public Map<String, TopicConfig> all() {
-        return admin.ask(
+        return admin.invoke(
                 master,
                 Admin.request(RequestCode.GET_ALL_TOPIC_CONFIG),
-                answer -> TopicConfig.decodeTable(answer.bodyBytes()));
+                response -> TopicConfig.decodeTable(response.bodyBytes()));
     }
 
-    /** Settings of a topic; empty when the group does not have it. */
+    /** Returns the settings of a topic, or empty if this broker group does not have the topic. */
     public Optional<TopicConfig> find(String topic) {
         return Admin.orIfAbsent(
                 () ->
-                        admin.ask(
+                        admin.invoke(
                                 master,
                                 Admin.request(RequestCode.GET_TOPIC_CONFIG).add("topic", topic),
-                                answer -> Optional.of(TopicConfig.decode(answer.bodyBytes()))),
+                                response -> Optional.of(TopicConfig.decode(response.bodyBytes()))),
                 Optional.empty());
     }
 
-    /** As {@link Admin#putTopic}. */
+    /** Creates or updates a topic on this broker group only, like {@link Admin#putTopic}. */
     public void put(TopicConfig topic) {
         admin.putTopic(topic, Collections.singleton(master));
     }
 
     /** Deletes a topic with its messages. */
     public void delete(String topic) {
-        admin.change(master, Admin.request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
+        admin.update(master, Admin.request(RequestCode.DELETE_TOPIC_IN_BROKER).add("topic", topic));
     }
 
-    /** Settings of a consumer group; empty when this broker group does not know it. */
+    /**
+     * Returns the settings of a consumer group, or empty if it does not exist on this broker group.
+     */
     public Optional<SubscriptionGroupConfig> consumerGroup(String name) {
         return Admin.orIfAbsent(
                 () ->
-                        admin.ask(
+                        admin.invoke(
                                 master,
                                 Admin.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG)
                                         .add("group", name),
-                                answer ->
+                                response ->
                                         Optional.of(
                                                 SubscriptionGroupConfig.decode(
-                                                        answer.bodyBytes()))),
+                                                        response.bodyBytes()))),
                 Optional.empty());
     }
 
     /** Creates or updates a consumer group on this broker group only. */
     public void put(SubscriptionGroupConfig consumerGroup) {
-        admin.change(
+        admin.update(
                 master,
                 Admin.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                         .withBody(consumerGroup.encode()));
     }
 
-    /** How many messages a topic has. */
+    /** Returns the number of messages of a topic on this broker group. */
     public long messages(String topic) {
         return queues(topic).values().stream().mapToLong(TopicOffset::messageCount).sum();
     }
@@ -90,27 +92,28 @@ public final class GroupTopics {
         Map<MessageQueue, ConsumeOffset> progress =
                 Admin.orIfAbsent(
                         () ->
-                                admin.ask(
+                                admin.invoke(
                                         master,
                                         Admin.request(RequestCode.GET_CONSUME_STATS)
                                                 .add("consumerGroup", consumerGroup)
                                                 .add("topic", topic),
-                                        answer -> ConsumeStats.decode(answer.bodyBytes()).queues()),
+                                        response ->
+                                                ConsumeStats.decode(response.bodyBytes()).queues()),
                         Collections.emptyMap());
-        long left = 0;
+        long total = 0;
         for (Map.Entry<MessageQueue, TopicOffset> queue : queues(topic).entrySet()) {
             ConsumeOffset consumed = progress.get(queue.getKey());
-            long there = queue.getValue().messageCount();
-            long behind =
-                    consumed == null ? there : consumed.brokerOffset() - consumed.consumerOffset();
-            left += Math.max(0, Math.min(there, behind));
+            long stored = queue.getValue().messageCount();
+            long lag =
+                    consumed == null ? stored : consumed.brokerOffset() - consumed.consumerOffset();
+            total += Math.max(0, Math.min(stored, lag));
         }
-        return left;
+        return total;
     }
 
     /** Returns the group's drain status. Waystation only. */
     public DrainStatus drainStatus() {
-        return admin.ask(
+        return admin.invoke(
                 master,
                 Admin.request(RequestCode.GET_BROKER_RUNTIME_INFO).add("drainStatus", true),
                 response ->
@@ -122,10 +125,10 @@ public final class GroupTopics {
     private Map<MessageQueue, TopicOffset> queues(String topic) {
         return Admin.orIfAbsent(
                 () ->
-                        admin.ask(
+                        admin.invoke(
                                 master,
                                 Admin.request(RequestCode.GET_TOPIC_STATS_INFO).add("topic", topic),
-                                answer -> TopicStatsTable.decode(answer.bodyBytes()).queues()),
+                                response -> TopicStatsTable.decode(response.bodyBytes()).queues()),
                 Collections.emptyMap());
     }
 
@@ -135,12 +138,12 @@ public final class GroupTopics {
      * @return -1 if the group has too many to count
      */
     public long waiting(String topic) {
-        return admin.ask(
+        return admin.invoke(
                 master,
                 Admin.request(RequestCode.GET_BROKER_RUNTIME_INFO).add("waitingFor", topic),
-                answer ->
+                response ->
                         Long.parseLong(
-                                TextTable.decode(answer.bodyBytes())
+                                TextTable.decode(response.bodyBytes())
                                         .getOrDefault("waystation.waiting", "0")));
     }
 }

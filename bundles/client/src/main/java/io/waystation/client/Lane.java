@@ -13,31 +13,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Messages in the order in which they are sent: of a topic, or of one queue where order matters. At
- * most {@code window} requests are under way; what comes meanwhile waits and then travels together.
- * Any thread.
+ * A FIFO send queue for a topic, or for one message queue if order matters. At most {@code window}
+ * requests are in flight; messages that arrive in the meantime are batched. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Lane {
 
-    /** The longest that a message waits for others that are expected. */
-    private static final long COMPANY_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /**
+     * The maximum time that a message waits for its batch to fill while other requests are in
+     * flight.
+     */
+    private static final long BATCH_FILL_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     final String topic;
 
-    /** Where these messages have to go; null: to any queue. */
+    /** The target queue, or null if any queue of the topic may be used. */
     final @Nullable MessageQueue queue;
 
     private final int window;
     private final ProducerOptions options;
     private final ScheduledExecutorService timer;
     private final Consumer<SendBatch> dispatch;
-    private final ArrayDeque<PendingSend> waiting = new ArrayDeque<>();
-    private final List<SendBatch> underWay = new ArrayList<>();
-    private long waitingBytes;
-    private int messagesUnderWay;
+    private final ArrayDeque<PendingSend> queued = new ArrayDeque<>();
+    private final List<SendBatch> inFlight = new ArrayList<>();
+    private long queuedBytes;
+    private int messagesInFlight;
     private long oldestNs;
-    private boolean lingers;
+    private boolean wakeUpScheduled;
     private boolean flushing;
 
     Lane(
@@ -57,151 +59,160 @@ final class Lane {
 
     void add(PendingSend send) {
         synchronized (this) {
-            if (waiting.isEmpty()) {
+            if (queued.isEmpty()) {
                 oldestNs = System.nanoTime();
             }
-            waiting.add(send);
-            waitingBytes += send.wireBytes();
+            queued.add(send);
+            queuedBytes += send.wireBytes();
         }
-        pump();
+        dispatchReady();
     }
 
-    /** Sends what can be sent now. */
-    private void pump() {
+    /** Dispatches all batches that are ready. */
+    private void dispatchReady() {
         for (SendBatch batch = next(); batch != null; batch = next()) {
             dispatch.accept(batch);
         }
     }
 
     private synchronized @Nullable SendBatch next() {
-        PendingSend first = waiting.peek();
-        if (first == null || underWay.size() >= window || hasCompanySoon(first) || waits()) {
+        PendingSend first = queued.peek();
+        if (first == null
+                || inFlight.size() >= window
+                || shouldAwaitMoreMessages(first)
+                || shouldLinger()) {
             return null;
         }
-        List<PendingSend> taken = new ArrayList<>();
+        List<PendingSend> sends = new ArrayList<>();
         int bytes = 0;
-        for (PendingSend send = first; send != null; send = waiting.peek()) {
+        for (PendingSend send = first; send != null; send = queued.peek()) {
             boolean fits =
-                    !send.alone
-                            && !first.alone
-                            && taken.size() < options.batchMessages()
+                    !send.unbatched
+                            && !first.unbatched
+                            && sends.size() < options.batchMessages()
                             && bytes + send.wireBytes() <= options.batchBytes();
-            if (!taken.isEmpty() && !fits) {
+            if (!sends.isEmpty() && !fits) {
                 break;
             }
-            taken.add(send);
+            sends.add(send);
             bytes += send.wireBytes();
-            waiting.poll();
+            queued.poll();
         }
-        waitingBytes -= bytes;
+        queuedBytes -= bytes;
         oldestNs = System.nanoTime();
-        SendBatch batch = new SendBatch(this, taken);
-        underWay.add(batch);
-        messagesUnderWay += batch.size;
+        SendBatch batch = new SendBatch(this, sends);
+        inFlight.add(batch);
+        messagesInFlight += batch.size;
         return batch;
     }
 
     /**
-     * Whether more are under way than wait: the next messages of those who wait for these answers
-     * come soon, and a request less is worth the time. Where answers do not come, it is over in
-     * time.
+     * Returns whether to delay the next batch because more messages are in flight than queued.
+     * Their senders are likely to send again once they get responses, so waiting saves a request.
+     * The delay is limited to {@link #BATCH_FILL_WAIT_NS}.
      */
-    private boolean hasCompanySoon(PendingSend first) {
-        if (first.alone
+    private boolean shouldAwaitMoreMessages(PendingSend first) {
+        if (first.unbatched
                 || options.lingerNs() > 0
-                || waiting.size() >= Math.min(messagesUnderWay, options.batchMessages())
-                || waitingBytes >= options.batchBytes()) {
+                || queued.size() >= Math.min(messagesInFlight, options.batchMessages())
+                || queuedBytes >= options.batchBytes()) {
             return false;
         }
-        return wakeIn(oldestNs + COMPANY_NS - System.nanoTime());
+        return scheduleWakeUp(oldestNs + BATCH_FILL_WAIT_NS - System.nanoTime());
     }
 
-    private void leaves(SendBatch batch) {
-        underWay.remove(batch);
-        messagesUnderWay -= batch.size;
+    private void removeInFlight(SendBatch batch) {
+        inFlight.remove(batch);
+        messagesInFlight -= batch.size;
     }
 
-    /** Whether the oldest message should wait for company; then it is woken in time. */
-    private boolean waits() {
-        if (options.lingerNs() == 0 || flushing || waitingBytes >= options.batchBytes()) {
+    /**
+     * Returns whether the oldest message is within its linger time, and if so schedules a wake-up.
+     */
+    private boolean shouldLinger() {
+        if (options.lingerNs() == 0 || flushing || queuedBytes >= options.batchBytes()) {
             return false;
         }
-        return wakeIn(oldestNs + options.lingerNs() - System.nanoTime());
+        return scheduleWakeUp(oldestNs + options.lingerNs() - System.nanoTime());
     }
 
-    /** Sees to it that a waiting message is looked at again then; false if that is now. */
-    private boolean wakeIn(long leftNs) {
-        if (leftNs <= 0) {
+    /**
+     * Schedules a wake-up after the given delay. Returns false if the delay has already elapsed.
+     */
+    private boolean scheduleWakeUp(long delayNs) {
+        if (delayNs <= 0) {
             return false;
         }
-        if (!lingers) {
-            lingers = true;
-            timer.schedule(this::lingered, leftNs, TimeUnit.NANOSECONDS);
+        if (!wakeUpScheduled) {
+            wakeUpScheduled = true;
+            timer.schedule(this::onWakeUp, delayNs, TimeUnit.NANOSECONDS);
         }
         return true;
     }
 
-    private void lingered() {
+    private void onWakeUp() {
         synchronized (this) {
-            lingers = false;
+            wakeUpScheduled = false;
         }
-        pump();
+        dispatchReady();
     }
 
-    /** A batch is answered, for better or worse: the next may go. */
+    /** Removes a batch that has succeeded or failed from the window, and dispatches the next. */
     void finished(SendBatch batch) {
         synchronized (this) {
-            leaves(batch);
+            removeInFlight(batch);
         }
-        pump();
+        dispatchReady();
     }
 
-    /** Puts a batch back to the front, each message to be sent alone. */
-    void again(SendBatch batch) {
+    /** Requeues a batch's messages at the front, to be sent individually. */
+    void requeueUnbatched(SendBatch batch) {
         synchronized (this) {
-            leaves(batch);
+            removeInFlight(batch);
             List<PendingSend> reversed = new ArrayList<>(batch.sends);
             Collections.reverse(reversed);
             for (PendingSend send : reversed) {
-                send.alone = true;
-                waiting.addFirst(send);
-                waitingBytes += send.wireBytes();
+                send.unbatched = true;
+                queued.addFirst(send);
+                queuedBytes += send.wireBytes();
             }
         }
-        pump();
+        dispatchReady();
     }
 
-    /** While on, nothing lingers. */
+    /** Turns flushing on or off. While it is on, the linger time is ignored. */
     void flush(boolean on) {
         synchronized (this) {
             flushing = on;
         }
-        pump();
+        dispatchReady();
     }
 
-    /** What is past its deadline; those that wait leave the lane. */
+    /**
+     * Returns the messages whose deadline has passed, and removes the queued ones from the lane.
+     */
     synchronized Expired expire(long nowNs) {
         Expired expired = new Expired();
-        for (SendBatch batch : underWay) {
+        for (SendBatch batch : inFlight) {
             for (PendingSend send : batch.sends) {
                 if (send.deadlineNs - nowNs <= 0 && !send.future.isDone()) {
-                    expired.underWay.add(send);
+                    expired.inFlight.add(send);
                 }
             }
         }
-        for (PendingSend send = waiting.peek();
+        for (PendingSend send = queued.peek();
                 send != null && send.deadlineNs - nowNs <= 0;
-                send = waiting.peek()) {
-            waiting.poll();
-            waitingBytes -= send.wireBytes();
-            expired.waiting.add(send);
+                send = queued.peek()) {
+            queued.poll();
+            queuedBytes -= send.wireBytes();
+            expired.queued.add(send);
         }
         return expired;
     }
 
     /** Messages whose deadline has passed. */
     static final class Expired {
-        final List<PendingSend> underWay = new ArrayList<>(0);
-        final List<PendingSend> waiting = new ArrayList<>(0);
+        final List<PendingSend> inFlight = new ArrayList<>(0);
+        final List<PendingSend> queued = new ArrayList<>(0);
     }
 }

@@ -9,8 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What is asked of the master of a queue's broker group, whoever that is now. Any thread, nothing
- * blocks.
+ * Sends requests to the current master of a queue's broker group. Thread-safe; no method blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class MasterCalls {
@@ -21,27 +20,27 @@ final class MasterCalls {
         this.core = core;
     }
 
-    /** Asks once; where nobody serves, the route is asked for again meanwhile. */
-    <T> CompletableFuture<T> once(
+    /** Sends a request once. Any failure other than a refusal also triggers a route refresh. */
+    <T> CompletableFuture<T> invokeOnce(
             MessageQueue queue,
             Supplier<RemotingCommand> request,
             long timeoutMs,
             Function<RemotingCommand, T> read) {
-        CompletableFuture<T> answer =
+        CompletableFuture<T> result =
                 core.routes()
                         .get(queue.topic())
                         .thenCompose(
                                 route ->
                                         core.brokers()
-                                                .ask(
+                                                .invoke(
                                                         master(route, queue),
                                                         request.get(),
                                                         timeoutMs,
                                                         read));
-        return answer.whenComplete(
+        return result.whenComplete(
                 (done, thrown) -> {
                     if (thrown != null && Failures.of(thrown).failure() != Failure.REFUSED) {
-                        core.routes().renew(queue.topic());
+                        core.routes().refreshAfterFailure(queue.topic());
                     }
                 });
     }
@@ -56,23 +55,23 @@ final class MasterCalls {
     }
 
     /**
-     * Asks for success, and again while nobody takes the request, for as long as a call may take.
-     * What may have been carried out is not repeated.
+     * Sends a request that must succeed, and retries it while the master is unavailable or
+     * overloaded, up to the call timeout. A request that may have been applied is not retried.
      */
-    <T> CompletableFuture<T> untilTaken(
+    <T> CompletableFuture<T> invokeWithRetry(
             MessageQueue queue,
             Supplier<RemotingCommand> request,
             Function<RemotingCommand, T> read) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        new Attempts<>(queue, request, read, answer).start();
-        return answer;
+        CompletableFuture<T> result = new CompletableFuture<>();
+        new Attempts<>(queue, request, read, result).start();
+        return result;
     }
 
     private final class Attempts<T> {
         private final MessageQueue queue;
         private final Supplier<RemotingCommand> request;
         private final Function<RemotingCommand, T> read;
-        private final CompletableFuture<T> answer;
+        private final CompletableFuture<T> result;
         private final int timeoutMs = core.options().callTimeoutMs();
         private final long deadlineNs =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -82,19 +81,23 @@ final class MasterCalls {
                 MessageQueue queue,
                 Supplier<RemotingCommand> request,
                 Function<RemotingCommand, T> read,
-                CompletableFuture<T> answer) {
+                CompletableFuture<T> result) {
             this.queue = queue;
             this.request = request;
             this.read = read;
-            this.answer = answer;
+            this.result = result;
         }
 
         void start() {
-            once(queue, request, timeoutMs, response -> read.apply(Connections.succeeded(response)))
+            invokeOnce(
+                            queue,
+                            request,
+                            timeoutMs,
+                            response -> read.apply(Connections.requireSuccess(response)))
                     .whenComplete(
                             (value, thrown) -> {
                                 if (thrown == null) {
-                                    answer.complete(value);
+                                    result.complete(value);
                                 } else {
                                     failed(Failures.of(thrown));
                                 }
@@ -102,14 +105,15 @@ final class MasterCalls {
         }
 
         private void failed(WaystationException failure) {
-            boolean isTaken =
+            boolean isFinal =
                     failure.failure() != Failure.UNAVAILABLE
                             && failure.failure() != Failure.OVERLOADED;
-            if (isTaken || core.isClosed() || deadlineNs - System.nanoTime() <= 0) {
-                answer.completeExceptionally(failure);
+            if (isFinal || core.isClosed() || deadlineNs - System.nanoTime() <= 0) {
+                result.completeExceptionally(failure);
             } else {
                 failures++;
-                core.later(this::start, ClientCore.backoffMs(failures, ClientCore.BACKOFF_MS_MAX));
+                core.schedule(
+                        this::start, ClientCore.backoffMs(failures, ClientCore.BACKOFF_MS_MAX));
             }
         }
     }

@@ -21,21 +21,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The groups this client is in, as brokers are told of them: on each new connection before anything
- * else, from time to time, and when something changes. Any thread, nothing blocks.
+ * Tracks this client's producer and consumer groups, and reports them to brokers in heartbeats: as
+ * the first request on each new connection, periodically, and on changes. Thread-safe; no method
+ * blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Membership {
 
-    /** A member of a consumer group, as far as brokers speak to it. On I/O threads. */
+    /** The callbacks of a consumer group member. Called on I/O threads. */
     interface Member {
 
         ConsumerData describe();
 
-        /** Others have joined or left the group, or its queues are elsewhere. */
-        void sharesChanged();
+        /** Called when members have joined or left the group, or a topic's route has changed. */
+        void triggerRebalance();
 
-        /** An operator has moved the group's offsets. */
+        /** Called when an operator has reset the group's offsets. */
         void offsetsReset(ResetOffsetBody offsets);
     }
 
@@ -43,14 +44,14 @@ final class Membership {
     private final Set<String> producerGroups = ConcurrentHashMap.newKeySet();
     private final Map<String, Member> members = new ConcurrentHashMap<>();
 
-    /** Of producer groups. */
+    /** The transaction check handlers, by producer group. */
     private final Map<String, TransactionChecks> checks = new ConcurrentHashMap<>();
 
     Membership(ClientCore core) {
         this.core = core;
     }
 
-    /** Serves what brokers ask of this client. */
+    /** Returns the handlers for requests that brokers send to this client. */
     RequestRouter requests() {
         return new RequestRouter()
                 .on(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, this::membersChanged)
@@ -61,13 +62,13 @@ final class Membership {
     private void membersChanged(RemotingChannel channel, RemotingCommand request) {
         Member member = members.get(request.requiredText("consumerGroup"));
         if (member != null) {
-            member.sharesChanged();
+            member.triggerRebalance();
         }
     }
 
-    /** Queues of some topic are elsewhere. */
-    void sharesChanged() {
-        members.values().forEach(Member::sharesChanged);
+    /** Triggers a rebalance of all consumers after a route change. */
+    void triggerRebalance() {
+        members.values().forEach(Member::triggerRebalance);
     }
 
     private void offsetsReset(RemotingChannel channel, RemotingCommand request) {
@@ -80,27 +81,27 @@ final class Membership {
     private void transactionChecked(RemotingChannel channel, RemotingCommand request) {
         StoredMessage message = new StoredMessage().wrap(ByteBuffer.wrap(request.bodyBytes()), 0);
         String group = message.property(PropertyName.PRODUCER_GROUP);
-        TransactionChecks asked = group == null ? null : checks.get(group);
-        if (asked != null) {
-            asked.asked(channel, request, message);
+        TransactionChecks handler = group == null ? null : checks.get(group);
+        if (handler != null) {
+            handler.onCheck(channel, request, message);
         }
     }
 
     /**
-     * Has what brokers ask a producer group answered. From now on all brokers of the cluster are
-     * told of this client: one that waits for the end of a transaction need not be one that is sent
-     * to.
+     * Registers the handler of a producer group's transaction checks. Heartbeats then go to all
+     * masters, because a broker with an unresolved transaction may not be one that this client
+     * sends to.
      *
-     * @throws IllegalStateException if this client answers for that group already
+     * @throws IllegalStateException if the group already has a handler in this client
      */
-    void answerChecks(String group, TransactionChecks answering) {
-        if (checks.putIfAbsent(group, answering) != null) {
+    void registerChecks(String group, TransactionChecks handler) {
+        if (checks.putIfAbsent(group, handler) != null) {
             throw new IllegalStateException(
                     "this client has a transactional producer in the group " + group + " already");
         }
     }
 
-    void answerNoChecks(String group) {
+    void unregisterChecks(String group) {
         checks.remove(group);
     }
 
@@ -111,7 +112,7 @@ final class Membership {
     /**
      * Joins a consumer group.
      *
-     * @throws IllegalStateException if this client is in that group already
+     * @throws IllegalStateException if this client is already a member of the group
      */
     void join(String group, Member member) {
         if (members.putIfAbsent(group, member) != null) {
@@ -141,17 +142,17 @@ final class Membership {
         }
     }
 
-    /** Tells a broker, on a connection that was just opened, who this is. */
-    void greet(RemotingChannel channel) {
-        if (!isNobody()) {
+    /** Sends the initial heartbeat on a newly opened broker connection. */
+    void sendInitialHeartbeat(RemotingChannel channel) {
+        if (!hasNoGroups()) {
             channel.call(heartbeatRequest(), core.options().callTimeoutMs())
                     .thenAccept(RemotingCommand::release);
         }
     }
 
     /**
-     * Tells all brokers of the routes in use, of a transactional producer all masters; the future
-     * ends when each has answered or not.
+     * Sends a heartbeat to all brokers in the cached routes, and also to all masters if there is a
+     * transactional producer. The future completes when every request has succeeded or failed.
      */
     CompletableFuture<Void> heartbeat() {
         if (checks.isEmpty()) {
@@ -168,25 +169,25 @@ final class Membership {
     }
 
     private CompletableFuture<Void> heartbeat(Set<String> masters) {
-        List<CompletableFuture<?>> told = new ArrayList<>();
-        if (!isNobody()) {
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        if (!hasNoGroups()) {
             Set<String> addresses = core.routes().brokerAddresses(!members.isEmpty());
             addresses.addAll(masters);
             for (String address : addresses) {
-                CompletableFuture<Boolean> answered =
+                CompletableFuture<Boolean> sent =
                         core.brokers()
-                                .ask(
+                                .invoke(
                                         address,
                                         heartbeatRequest(),
                                         core.options().callTimeoutMs(),
                                         response -> true);
-                told.add(answered.exceptionally(failure -> false));
+                requests.add(sent.exceptionally(failure -> false));
             }
         }
-        return CompletableFuture.allOf(told.toArray(new CompletableFuture<?>[0]));
+        return CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]));
     }
 
-    private boolean isNobody() {
+    private boolean hasNoGroups() {
         return producerGroups.isEmpty() && members.isEmpty();
     }
 

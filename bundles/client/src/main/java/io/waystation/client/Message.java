@@ -56,7 +56,7 @@ public final class Message {
         return new Message(topic, body.clone(), 0, Collections.emptyMap(), null);
     }
 
-    /** A message with that text in UTF-8 as its body. */
+    /** Creates a message whose body is the given text in UTF-8. */
     public static Message of(String topic, String body) {
         return of(topic, body.getBytes(StandardCharsets.UTF_8));
     }
@@ -129,7 +129,7 @@ public final class Message {
         return with(name, value);
     }
 
-    /** With a property of any name. */
+    /** Returns a copy with an additional property, whose name may be a reserved one. */
     Message with(String name, String value) {
         try {
             new PropertiesWriter().put(name, value);
@@ -145,7 +145,7 @@ public final class Message {
         return topic;
     }
 
-    /** A copy of the body. */
+    /** Returns a copy of the body. */
     public byte[] body() {
         return body.clone();
     }
@@ -171,8 +171,8 @@ public final class Message {
         return compression;
     }
 
-    /** Whether the message cannot be part of a batch. */
-    boolean travelsAlone() {
+    /** Returns whether the message must be sent in its own request rather than in a batch. */
+    boolean isUnbatchable() {
         if (compression != 0) {
             return true;
         }
@@ -183,7 +183,7 @@ public final class Message {
                         || Names.isRetryTopic(topic));
     }
 
-    /** As the half message of a transaction of that producer group. */
+    /** Returns a copy that is marked as a half message of the given producer group. */
     Message asHalf(String group) {
         return with(PropertyName.TRANSACTION_PREPARED, "true")
                 .with(PropertyName.PRODUCER_GROUP, group);
@@ -193,7 +193,7 @@ public final class Message {
         return properties.containsKey(PropertyName.TRANSACTION_PREPARED);
     }
 
-    /** The property block that is sent. */
+    /** Encodes the properties for sending, with {@code id} as the {@code UNIQ_KEY}. */
     ByteBuffer encodeProperties(String id) {
         PropertiesWriter writer = new PropertiesWriter();
         for (Map.Entry<String, String> property : properties.entrySet()) {

@@ -21,10 +21,8 @@ public final class MessageCount {
         this.perSecond = perSecond;
     }
 
-    /**
-     * @param tables one from each broker
-     */
-    static MessageCount inTopic(List<TopicStatsTable> tables) {
+    /** Sums a topic's message count and incoming rate over the statistics of all brokers. */
+    static MessageCount ofTopic(List<TopicStatsTable> tables) {
         long messages = 0;
         double perSecond = 0;
         for (TopicStatsTable table : tables) {
@@ -36,17 +34,15 @@ public final class MessageCount {
         return new MessageCount(messages, perSecond);
     }
 
-    /**
-     * @param stats one from each broker
-     */
-    static MessageCount leftTo(List<ConsumeStats> stats) {
+    /** Sums a consumer group's lag and consumption rate over the statistics of all brokers. */
+    static MessageCount ofGroup(List<ConsumeStats> stats) {
         long messages = 0;
         double perSecond = 0;
-        for (ConsumeStats some : stats) {
-            for (ConsumeOffset queue : some.queues().values()) {
+        for (ConsumeStats brokerStats : stats) {
+            for (ConsumeOffset queue : brokerStats.queues().values()) {
                 messages += Math.max(0, queue.brokerOffset() - queue.consumerOffset());
             }
-            perSecond += some.consumeTps();
+            perSecond += brokerStats.consumeTps();
         }
         return new MessageCount(messages, perSecond);
     }

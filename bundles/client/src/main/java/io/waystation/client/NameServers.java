@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The name servers of the cluster: one is asked, another when it does not answer, and one that did
- * not answer is asked last from then on. Any thread.
+ * Sends requests to the cluster's name servers with failover. A server that does not respond moves
+ * to the end of the list. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class NameServers {
@@ -28,19 +28,23 @@ final class NameServers {
     private final Connections connections;
     private final int timeoutMs;
 
-    /** In the order in which they are asked; replaced, never changed. */
+    /** The addresses in the order in which they are tried. The list is replaced, never modified. */
     private volatile List<String> addresses;
 
-    /** Those that did not answer when they were asked last: at the end of the others. */
-    private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    /**
+     * The servers that did not respond to their last request. They stay at the end of the address
+     * list.
+     */
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
     NameServers(ClientOptions options, Connections connections) {
         this.connections = connections;
         List<String> order = new ArrayList<>(options.nameServers());
-        // Clients that start together do not all ask the same one.
+        // A random rotation spreads clients that start together over the name servers.
         Collections.rotate(order, ThreadLocalRandom.current().nextInt(order.size()));
         addresses = order;
-        // One that hangs costs no more than one that cannot be connected to.
+        // With several servers, an unresponsive one must not delay failover longer than a failed
+        // connect does.
         timeoutMs =
                 order.size() == 1
                         ? options.callTimeoutMs()
@@ -48,11 +52,11 @@ final class NameServers {
     }
 
     /**
-     * Where a topic is; NOT_FOUND if it is nowhere. Who has answered tells when that changes, if it
-     * is one of ours.
+     * Fetches a topic's route, and fails with NOT_FOUND if no broker has the topic. A Waystation
+     * name server also notifies this client of later changes.
      */
     CompletableFuture<TopicRouteData> route(String topic) {
-        return ask(
+        return invoke(
                 () ->
                         RemotingCommand.request(
                                         RequestCode.GET_ROUTEINFO_BY_TOPIC, Serialization.BINARY)
@@ -62,74 +66,82 @@ final class NameServers {
                 response -> TopicRouteData.decode(response.bodyBytes()));
     }
 
-    /** Broker groups and their addresses. */
+    /** Fetches the broker groups and their addresses. */
     CompletableFuture<ClusterInfo> cluster() {
-        return ask(
+        return invoke(
                 () ->
                         RemotingCommand.request(
                                 RequestCode.GET_BROKER_CLUSTER_INFO, Serialization.BINARY),
                 response -> ClusterInfo.decode(response.bodyBytes()));
     }
 
-    /** Asks for what success alone answers. For requests that may be carried out twice. */
-    <T> CompletableFuture<T> ask(
+    /**
+     * Sends a request that must succeed, failing over to the other name servers. The request must
+     * be idempotent.
+     */
+    <T> CompletableFuture<T> invoke(
             Supplier<RemotingCommand> request, Function<RemotingCommand, T> read) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        attempt(request, read, addresses.iterator(), answer);
-        return answer;
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(request, read, addresses.iterator(), result);
+        return result;
     }
 
     private <T> void attempt(
             Supplier<RemotingCommand> request,
             Function<RemotingCommand, T> read,
             Iterator<String> untried,
-            CompletableFuture<T> answer) {
+            CompletableFuture<T> result) {
         String address = untried.next();
         connections
-                .askForSuccess(address, request.get(), timeoutMs, read)
+                .invokeForSuccess(address, request.get(), timeoutMs, read)
                 .whenComplete(
                         (value, thrown) -> {
                             if (thrown == null) {
-                                silent.remove(address);
-                                answer.complete(value);
+                                unreachable.remove(address);
+                                result.complete(value);
                                 return;
                             }
                             WaystationException failure = Failures.of(thrown);
-                            boolean serves = !isServers(failure.failure());
-                            if (!serves) {
-                                askLast(address);
+                            boolean responded = !isServerFailure(failure.failure());
+                            if (!responded) {
+                                markUnreachable(address);
                             }
-                            if (serves || !untried.hasNext()) {
-                                answer.completeExceptionally(failure);
+                            if (responded || !untried.hasNext()) {
+                                result.completeExceptionally(failure);
                             } else {
-                                attempt(request, read, untried, answer);
+                                attempt(request, read, untried, result);
                             }
                         });
     }
 
-    /** From now on the others are asked first. */
-    private synchronized void askLast(String address) {
-        silent.add(address);
+    /** Marks a server as unreachable and moves it to the end of the list. */
+    private synchronized void markUnreachable(String address) {
+        unreachable.add(address);
         List<String> order = new ArrayList<>(addresses);
         order.remove(address);
         order.add(address);
         addresses = order;
     }
 
-    /** From now on another is asked first, of those that answer. */
-    synchronized void askAnother() {
+    /**
+     * Moves the first server behind the other reachable ones, so that the next request goes to a
+     * different server.
+     */
+    synchronized void rotate() {
         List<String> order = new ArrayList<>(addresses);
         String first = order.remove(0);
         int end = order.size();
-        while (end > 0 && silent.contains(order.get(end - 1))) {
+        while (end > 0 && unreachable.contains(order.get(end - 1))) {
             end--;
         }
         order.add(end, first);
         addresses = order;
     }
 
-    /** Whether another server might answer differently. */
-    private static boolean isServers(Failure failure) {
+    /**
+     * Returns whether a failure is specific to one server, so that another server might succeed.
+     */
+    private static boolean isServerFailure(Failure failure) {
         return failure == Failure.UNAVAILABLE
                 || failure == Failure.UNCERTAIN
                 || failure == Failure.OVERLOADED;

@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/** The messages of a queue one after the other, while this member has the queue's lock. */
+/** Delivers each queue's messages sequentially, while this member holds the queue's lock. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OrderedDeliverer implements Deliverer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
-    /** After that many, other queues get the thread. */
-    private static final int AT_ONCE = 32;
+    /** The number of messages after which a queue yields its thread to other queues. */
+    private static final int MESSAGES_PER_TURN = 32;
 
     private final ClientCore core;
     private final ConsumerOptions options;
     private final MessageListener listener;
     private final Executor threads;
     private final SendBack sendBack;
-    private final Map<QueueReader, Line> lines = new ConcurrentHashMap<>();
+    private final Map<QueueReader, DeliveryQueue> deliveryQueues = new ConcurrentHashMap<>();
 
     OrderedDeliverer(
             ClientCore core, ConsumerOptions options, MessageListener listener, Executor threads) {
@@ -37,50 +37,51 @@ final class OrderedDeliverer implements Deliverer {
 
     @Override
     public void deliver(QueueReader reader, List<Delivery> deliveries) {
-        lines.computeIfAbsent(reader, Line::new).add(deliveries);
+        deliveryQueues.computeIfAbsent(reader, DeliveryQueue::new).add(deliveries);
     }
 
     @Override
-    public boolean mayLeave(QueueReader reader) {
-        Line line = lines.get(reader);
-        if (line == null || line.end()) {
-            lines.remove(reader);
+    public boolean tryRelease(QueueReader reader) {
+        DeliveryQueue queue = deliveryQueues.get(reader);
+        if (queue == null || queue.tryStop()) {
+            deliveryQueues.remove(reader);
             return true;
         }
         return false;
     }
 
-    /** The lock is there again. */
+    /** Resumes delivery for a queue whose lock has been reacquired. */
     void resume(QueueReader reader) {
-        Line line = lines.get(reader);
-        if (line != null) {
-            line.run();
+        DeliveryQueue queue = deliveryQueues.get(reader);
+        if (queue != null) {
+            queue.run();
         }
     }
 
-    /** The messages of one queue that wait. */
-    private final class Line {
+    /** The pending deliveries of one queue. */
+    private final class DeliveryQueue {
 
         private final QueueReader reader;
-        private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
+        private final ArrayDeque<Delivery> pending = new ArrayDeque<>();
         private boolean running;
         private boolean suspended;
 
-        Line(QueueReader reader) {
+        DeliveryQueue(QueueReader reader) {
             this.reader = reader;
         }
 
         void add(List<Delivery> deliveries) {
             synchronized (this) {
-                waiting.addAll(deliveries);
+                pending.addAll(deliveries);
             }
             run();
         }
 
-        /** Has the first message delivered, unless that is under way. */
+        /** Starts delivering the pending messages, unless delivery is already running. */
         void run() {
             synchronized (this) {
-                // Where the queue is being left, threads may have ended: nothing would run.
+                // If the queue is being released, the executor may have shut down and would never
+                // run the task.
                 if (running || suspended || first() == null) {
                     return;
                 }
@@ -89,24 +90,24 @@ final class OrderedDeliverer implements Deliverer {
             threads.execute(this::consume);
         }
 
-        /** True if nothing runs; then nothing will. */
-        synchronized boolean end() {
+        /** Stops delivery and returns true, or returns false if a delivery is running. */
+        synchronized boolean tryStop() {
             if (running) {
                 return false;
             }
             suspended = true;
-            waiting.clear();
+            pending.clear();
             return true;
         }
 
         private void consume() {
-            for (int i = 0; i < AT_ONCE; i++) {
+            for (int i = 0; i < MESSAGES_PER_TURN; i++) {
                 Delivery first = first();
-                if (first == null || !consumed(first)) {
+                if (first == null || !tryConsume(first)) {
                     break;
                 }
                 synchronized (this) {
-                    waiting.poll();
+                    pending.poll();
                 }
                 reader.done(first);
             }
@@ -119,10 +120,10 @@ final class OrderedDeliverer implements Deliverer {
         }
 
         private synchronized @Nullable Delivery first() {
-            return reader.isLeaving() || !reader.isLocked() ? null : waiting.peek();
+            return reader.isLeaving() || !reader.isLocked() ? null : pending.peek();
         }
 
-        private boolean consumed(Delivery delivery) {
+        private boolean tryConsume(Delivery delivery) {
             try {
                 listener.onMessage(delivery.message);
                 return true;
@@ -136,7 +137,7 @@ final class OrderedDeliverer implements Deliverer {
                     sendBack.deadLetter(delivery.message)
                             .whenComplete((sent, failure) -> resumeAfter(delivery, failure));
                 } else {
-                    core.later(this::unsuspend, options.redeliverMs());
+                    core.schedule(this::unsuspend, options.redeliverMs());
                 }
                 return false;
             }
@@ -145,11 +146,11 @@ final class OrderedDeliverer implements Deliverer {
         private void resumeAfter(Delivery delivery, @Nullable Throwable failure) {
             if (failure != null) {
                 LOG.debug("failed to dead-letter a message: {}", delivery.message, failure);
-                core.later(this::unsuspend, options.redeliverMs());
+                core.schedule(this::unsuspend, options.redeliverMs());
                 return;
             }
             synchronized (this) {
-                waiting.remove(delivery);
+                pending.remove(delivery);
             }
             reader.done(delivery);
             unsuspend();

@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A message between its send and its answer. What changes is changed by whoever holds the batch it
- * is in.
+ * A message whose send has not completed. Only the current owner of its batch changes the mutable
+ * fields.
  */
 final class PendingSend {
 
-    /** What a message costs in memory beside its bytes, about. */
+    /** The approximate memory overhead per message, in addition to its encoded size. */
     private static final int OVERHEAD_BYTES = 256;
 
     final Message message;
@@ -23,38 +23,38 @@ final class PendingSend {
     final long deadlineNs;
     final CompletableFuture<SendReceipt> future = new CompletableFuture<>();
 
-    /** True: a caller waits for it, so it need not go by the threads of callbacks. */
-    final boolean direct;
+    /** True if a caller blocks on the future, which is then completed without a callback thread. */
+    final boolean synchronous;
 
-    /** True: it is sent in a request of its own. */
-    volatile boolean alone;
+    /** True if the message must be sent in its own request. */
+    volatile boolean unbatched;
 
     private int attempts;
 
-    /** True: a request with it is under way, or one was that got no answer. */
+    /** True if a request with this message is in flight or had an unknown outcome. */
     private boolean uncertain;
 
-    /** True: it was sent again while that was so. */
+    /** True if the message was resent after an attempt with an unknown outcome. */
     private boolean resent;
 
     private @Nullable WaystationException lastFailure;
 
-    PendingSend(Message message, long bornAtMs, long deadlineNs, boolean direct) {
+    PendingSend(Message message, long bornAtMs, long deadlineNs, boolean synchronous) {
         this.message = message;
         this.bornAtMs = bornAtMs;
         this.deadlineNs = deadlineNs;
-        this.direct = direct;
+        this.synchronous = synchronous;
         id = ClientIds.messageId(bornAtMs);
         properties = message.encodeProperties(id);
-        alone = message.travelsAlone();
+        unbatched = message.isUnbatchable();
     }
 
-    /** What it adds to a request. */
+    /** Returns the number of bytes that this message adds to a request. */
     int wireBytes() {
         return message.bodyLength() + properties.remaining() + SendRequests.BATCH_ENTRY_BYTES;
     }
 
-    /** What it takes of the producer's buffer. */
+    /** Returns the number of bytes that this message occupies in the producer's buffer. */
     int heldBytes() {
         return wireBytes() + OVERHEAD_BYTES;
     }
@@ -67,7 +67,7 @@ final class PendingSend {
 
     synchronized void attemptFailed(WaystationException failure) {
         if (!failure.mayHaveHappened()) {
-            // Of an earlier attempt it may still be true.
+            // This attempt stored nothing, but an earlier attempt may have.
             uncertain = resent;
         }
         lastFailure = failure;
@@ -83,25 +83,28 @@ final class PendingSend {
                 id, brokerMessageId, queue, offset, safety, attempts, resent, recallHandle);
     }
 
-    /** Completes the future with what is known of the failure. */
+    /**
+     * Fails the future with an exception that describes the last failure and whether the message
+     * may be stored.
+     */
     void fail() {
         future.completeExceptionally(failure());
     }
 
     private synchronized WaystationException failure() {
         WaystationException last = lastFailure;
-        String why = last == null ? "no response yet" : Failures.message(last);
+        String reason = last == null ? "no response yet" : Failures.message(last);
         int code = last == null ? WaystationException.NO_RESPONSE : last.responseCode();
         if (uncertain) {
             return new WaystationException(
                     Failure.UNCERTAIN,
                     code,
-                    "outcome unknown after " + attempts + " attempt(s): " + why,
+                    "outcome unknown after " + attempts + " attempt(s): " + reason,
                     last);
         }
-        // One that was never sent waited for others all the time.
+        // A message that was never sent spent its whole timeout queued behind other messages.
         Failure failure = last == null ? Failure.OVERLOADED : last.failure();
         return new WaystationException(
-                failure, code, "not stored after " + attempts + " attempt(s): " + why, last);
+                failure, code, "not stored after " + attempts + " attempt(s): " + reason, last);
     }
 }

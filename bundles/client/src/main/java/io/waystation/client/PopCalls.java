@@ -20,13 +20,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The requests of a consumer by POP. Any thread, nothing blocks. */
+/** Sends the requests of a POP consumer. Thread-safe; no method blocks. */
 final class PopCalls {
 
     private static final int FROM_EARLIEST = 0;
     private static final int FROM_LATEST = 1;
 
-    /** Brokers have a bound, too: ours 4,096. */
+    /**
+     * The maximum number of receipts per batch acknowledgement. Waystation brokers accept up to
+     * 4,096.
+     */
     private static final int RECEIPTS_MAX = 1_000;
 
     private final ClientCore core;
@@ -39,11 +42,11 @@ final class PopCalls {
         calls = new MasterCalls(core);
     }
 
-    /** Asks one broker for messages of a topic; empty if it has none. */
+    /** Pops messages of a topic from one broker. The result is empty if none are available. */
     CompletableFuture<List<PoppedMessage>> pop(MessageQueue source, int messagesMax, long holdMs) {
         SubscriptionData subscription =
                 Objects.requireNonNull(options.subscriptions().get(source.topic()));
-        return calls.once(
+        return calls.invokeOnce(
                 source,
                 () ->
                         request(RequestCode.POP_MESSAGE, source)
@@ -62,12 +65,12 @@ final class PopCalls {
                                 .add("exp", subscription.expression())
                                 .add("order", false),
                 holdMs + core.options().callTimeoutMs(),
-                answer -> popped(answer, source, subscription));
+                response -> decodePopResponse(response, source, subscription));
     }
 
-    private List<PoppedMessage> popped(
-            RemotingCommand answer, MessageQueue source, SubscriptionData subscription) {
-        switch (answer.code()) {
+    private List<PoppedMessage> decodePopResponse(
+            RemotingCommand response, MessageQueue source, SubscriptionData subscription) {
+        switch (response.code()) {
             case ResponseCode.SUCCESS:
                 break;
             case ResponseCode.PULL_NOT_FOUND:
@@ -75,15 +78,15 @@ final class PopCalls {
             case ResponseCode.POLLING_FULL:
                 return new ArrayList<>();
             default:
-                throw Failures.of(answer);
+                throw Failures.of(response);
         }
-        PopResponseHeader header = PopResponseHeader.decode(answer);
-        List<PoppedMessage> wanted = new ArrayList<>();
-        List<PoppedMessage> others = new ArrayList<>();
+        PopResponseHeader header = PopResponseHeader.decode(response);
+        List<PoppedMessage> matching = new ArrayList<>();
+        List<PoppedMessage> filtered = new ArrayList<>();
         List<String> storedTopics = new ArrayList<>();
         List<ReceivedMessage> messages =
-                ReceivedMessage.all(
-                        answer,
+                ReceivedMessage.decodeAll(
+                        response,
                         view -> {
                             storedTopics.add(view.topic());
                             return queue(source, view);
@@ -92,11 +95,12 @@ final class PopCalls {
             ReceivedMessage message = messages.get(i);
             String mark = retryMark(source.topic(), storedTopics.get(i));
             PoppedMessage popped = new PoppedMessage(message, receipt(header, message, mark));
-            (message.isWantedBy(subscription) ? wanted : others).add(popped);
+            (message.matches(subscription) ? matching : filtered).add(popped);
         }
-        // Their tags' hash is that of a wanted one: nobody of the group wants them.
-        acknowledge(others);
-        return wanted;
+        // These messages matched only by a tag hash collision, so no member of the group subscribes
+        // to them.
+        acknowledge(filtered);
+        return matching;
     }
 
     private static String retryMark(String topic, String storedTopic) {
@@ -113,9 +117,9 @@ final class PopCalls {
     /** A retry carries its receipt if its properties have room; other receipts are derived. */
     private static PopCheck receipt(
             PopResponseHeader header, ReceivedMessage message, String retryMark) {
-        String brought = message.property(PropertyName.POP_CK);
-        if (brought != null) {
-            return PopCheck.decode(brought);
+        String carried = message.property(PropertyName.POP_CK);
+        if (carried != null) {
+            return PopCheck.decode(carried);
         }
         MessageQueue queue = message.queue();
         return new PopCheck(
@@ -129,43 +133,44 @@ final class PopCalls {
     }
 
     CompletableFuture<Void> acknowledge(PoppedMessage message) {
-        return calls.untilTaken(
+        return calls.invokeWithRetry(
                 message.message().queue(),
-                () -> settle(RequestCode.ACK_MESSAGE, message),
+                () -> receiptRequest(RequestCode.ACK_MESSAGE, message),
                 done -> null);
     }
 
-    /** One future for each request that this takes. */
+    /** Acknowledges messages in batches, and returns one future per request. */
     List<CompletableFuture<Void>> acknowledge(Collection<PoppedMessage> messages) {
         Map<String, List<PoppedMessage>> byBroker = new LinkedHashMap<>();
         for (PoppedMessage message : messages) {
             byBroker.computeIfAbsent(message.receipt().brokerName(), name -> new ArrayList<>())
                     .add(message);
         }
-        List<CompletableFuture<Void>> told = new ArrayList<>();
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (List<PoppedMessage> all : byBroker.values()) {
             for (int from = 0; from < all.size(); from += RECEIPTS_MAX) {
-                told.add(tell(all.subList(from, Math.min(all.size(), from + RECEIPTS_MAX))));
+                requests.add(
+                        sendBatchAck(all.subList(from, Math.min(all.size(), from + RECEIPTS_MAX))));
             }
         }
-        return told;
+        return requests;
     }
 
-    private CompletableFuture<Void> tell(List<PoppedMessage> messages) {
-        Map<String, List<PoppedMessage>> byAnswer = new LinkedHashMap<>();
+    private CompletableFuture<Void> sendBatchAck(List<PoppedMessage> messages) {
+        Map<String, List<PoppedMessage>> byResponse = new LinkedHashMap<>();
         for (PoppedMessage message : messages) {
             PopCheck receipt = message.receipt();
-            String answer =
+            String response =
                     message.message().queue().topic()
                             + ' '
                             + receipt.at(receipt.startOffset(), 0).encode();
-            byAnswer.computeIfAbsent(answer, absent -> new ArrayList<>()).add(message);
+            byResponse.computeIfAbsent(response, absent -> new ArrayList<>()).add(message);
         }
         List<BatchAck> acks = new ArrayList<>();
-        for (List<PoppedMessage> of : byAnswer.values()) {
+        for (List<PoppedMessage> batch : byResponse.values()) {
             List<Long> offsets = new ArrayList<>();
-            of.forEach(message -> offsets.add(message.receipt().offset()));
-            PoppedMessage any = of.get(0);
+            batch.forEach(message -> offsets.add(message.receipt().offset()));
+            PoppedMessage any = batch.get(0);
             acks.add(
                     new BatchAck(
                             options.group(),
@@ -174,7 +179,7 @@ final class PopCalls {
                             offsets));
         }
         MessageQueue queue = messages.get(0).message().queue();
-        return calls.untilTaken(
+        return calls.invokeWithRetry(
                 queue,
                 () ->
                         RemotingCommand.request(RequestCode.BATCH_ACK_MESSAGE, Serialization.BINARY)
@@ -184,13 +189,13 @@ final class PopCalls {
 
     CompletableFuture<PoppedMessage> changeInvisible(PoppedMessage message, long invisibleMs) {
         PopCheck old = message.receipt();
-        return calls.untilTaken(
+        return calls.invokeWithRetry(
                 message.message().queue(),
                 () ->
-                        settle(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, message)
+                        receiptRequest(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, message)
                                 .add("invisibleTime", invisibleMs),
-                answer -> {
-                    PopResponseHeader header = PopResponseHeader.decode(answer);
+                response -> {
+                    PopResponseHeader header = PopResponseHeader.decode(response);
                     PopCheck next =
                             new PopCheck(
                                             header.popTimeMs(),
@@ -204,7 +209,7 @@ final class PopCalls {
                 });
     }
 
-    private RemotingCommand settle(int code, PoppedMessage message) {
+    private RemotingCommand receiptRequest(int code, PoppedMessage message) {
         PopCheck receipt = message.receipt();
         MessageQueue queue = message.message().queue();
         return request(code, queue)

@@ -17,11 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Consumes by POP: the broker gives each message to one asker of the group for a time. One that is
- * acknowledged is done with; one that is not comes again when its time is over, and goes to the
- * group's dead letters after too many deliveries. No queue belongs to anybody, so that members come
- * and go without a rebalance, and a slow message holds no other up. Holds nothing; every method
- * waits for its answer. Any thread.
+ * Consumes messages by POP: the broker delivers each message to one member of the group and hides
+ * it from the others for a limited time. An acknowledged message is consumed. An unacknowledged
+ * message is redelivered when its invisibility expires, and is dead-lettered after too many
+ * deliveries. Queues are not assigned to members, so members join and leave without a rebalance,
+ * and a slow message does not block others. The consumer buffers no messages, and each method
+ * blocks for its response. Thread-safe.
  *
  * <pre>{@code
  * for (PoppedMessage popped : consumer.pop(32, 20_000)) {
@@ -38,18 +39,21 @@ public final class PopConsumer implements AutoCloseable {
 
     private static final int ALL_QUEUES = -1;
 
-    /** Where several brokers are asked in turn, each may wait so long for a message. */
-    private static final long TURN_MS = 200;
+    /** The long-poll timeout per broker when several brokers are polled in turn. */
+    private static final long POLL_PER_BROKER_MS = 200;
 
-    /** A broker that answers sooner than that, and gives nothing, is not asked again at once. */
-    private static final long TURN_NS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
+    /**
+     * An empty polling round that is shorter than this duration is followed by a pause, to avoid a
+     * busy loop.
+     */
+    private static final long ROUND_NS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final ClientCore core;
     private final PopOptions options;
     private final PopCalls calls;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger roundRobin = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile boolean announced;
+    private volatile boolean registered;
 
     PopConsumer(ClientCore core, PopOptions options) {
         if (options.subscriptions().isEmpty()) {
@@ -58,12 +62,15 @@ public final class PopConsumer implements AutoCloseable {
         this.core = core;
         this.options = options;
         calls = new PopCalls(core, options);
-        core.membership().join(options.group(), new Voice());
-        core.opened(this);
+        core.membership().join(options.group(), new GroupMember());
+        core.register(this);
     }
 
-    /** What brokers see. They share nothing out, so what they tell is of no concern. */
-    private final class Voice implements Membership.Member {
+    /**
+     * Describes this consumer in heartbeats. Broker notifications are ignored because POP has no
+     * queue assignment.
+     */
+    private final class GroupMember implements Membership.Member {
 
         @Override
         public ConsumerData describe() {
@@ -76,13 +83,13 @@ public final class PopConsumer implements AutoCloseable {
         }
 
         @Override
-        public void sharesChanged() {
-            // Members of a group by POP do not share queues out.
+        public void triggerRebalance() {
+            // POP consumers have no queue assignment to rebalance.
         }
 
         @Override
         public void offsetsReset(ResetOffsetBody offsets) {
-            // The broker knows where the group goes on.
+            // The broker tracks the group's position, so there is no local offset to reset.
         }
     }
 
@@ -100,25 +107,25 @@ public final class PopConsumer implements AutoCloseable {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
         for (boolean isFirst = true; ; isFirst = false) {
             Round round = new Round(messagesMax, deadlineNs, isFirst);
-            List<PoppedMessage> popped = round.ask();
+            List<PoppedMessage> popped = round.poll();
             if (!popped.isEmpty()) {
                 return popped;
             }
             if (deadlineNs - System.nanoTime() <= 0) {
-                round.throwIfNobodyAnswered();
+                round.throwIfNoResponse();
                 return popped;
             }
             round.pauseIfShort();
         }
     }
 
-    /** Each broker of each topic, asked once. */
+    /** One polling pass over all brokers of all subscribed topics. */
     private final class Round {
         private final int messagesMax;
         private final long deadlineNs;
         private final boolean isFirst;
-        private final long beganNs = System.nanoTime();
-        private boolean isAnswered;
+        private final long startNs = System.nanoTime();
+        private boolean hasResponse;
         private WaystationException failure =
                 new WaystationException(Failure.UNAVAILABLE, "no readable broker is available");
 
@@ -128,14 +135,14 @@ public final class PopConsumer implements AutoCloseable {
             this.isFirst = isFirst;
         }
 
-        List<PoppedMessage> ask() {
+        List<PoppedMessage> poll() {
             List<MessageQueue> sources = sources();
-            int start = turn.getAndIncrement() & Integer.MAX_VALUE;
+            int start = roundRobin.getAndIncrement() & Integer.MAX_VALUE;
             for (int i = 0; i < sources.size(); i++) {
                 MessageQueue source = sources.get((start + i) % sources.size());
                 try {
                     List<PoppedMessage> popped = pop(source, holdMs(sources.size()));
-                    isAnswered = true;
+                    hasResponse = true;
                     if (!popped.isEmpty()) {
                         return popped;
                     }
@@ -146,7 +153,10 @@ public final class PopConsumer implements AutoCloseable {
             return Collections.emptyList();
         }
 
-        /** All queues of a topic at a broker, for each that has some. */
+        /**
+         * Returns one source per topic and broker group with readable queues. A source stands for
+         * all queues of the topic on that group.
+         */
         private List<MessageQueue> sources() {
             checkOpen();
             Set<MessageQueue> sources = new LinkedHashSet<>();
@@ -159,9 +169,9 @@ public final class PopConsumer implements AutoCloseable {
                     failed(e);
                 }
             }
-            if (!announced && !sources.isEmpty()) {
+            if (!registered && !sources.isEmpty()) {
                 await(core.membership().heartbeat());
-                announced = true;
+                registered = true;
             }
             return new ArrayList<>(sources);
         }
@@ -172,11 +182,11 @@ public final class PopConsumer implements AutoCloseable {
         }
 
         private long holdMs(int sources) {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+            long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
             if (sources > 1) {
-                leftMs = isFirst ? 0 : Math.min(leftMs, TURN_MS);
+                remainingMs = isFirst ? 0 : Math.min(remainingMs, POLL_PER_BROKER_MS);
             }
-            return Math.max(0, leftMs);
+            return Math.max(0, remainingMs);
         }
 
         private void failed(WaystationException e) {
@@ -186,14 +196,14 @@ public final class PopConsumer implements AutoCloseable {
             failure = e;
         }
 
-        void throwIfNobodyAnswered() {
-            if (!isAnswered) {
+        void throwIfNoResponse() {
+            if (!hasResponse) {
                 throw failure;
             }
         }
 
         void pauseIfShort() {
-            if (!isFirst && System.nanoTime() - beganNs < TURN_NS_MIN) {
+            if (!isFirst && System.nanoTime() - startNs < ROUND_NS_MIN) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ClientCore.BACKOFF_MS_MAX));
             }
         }
@@ -216,9 +226,9 @@ public final class PopConsumer implements AutoCloseable {
      * @throws WaystationException if a request failed; others may have succeeded
      */
     public void acknowledge(Collection<PoppedMessage> messages) {
-        for (CompletableFuture<Void> told : calls.acknowledge(messages)) {
+        for (CompletableFuture<Void> request : calls.acknowledge(messages)) {
             try {
-                await(told);
+                await(request);
             } catch (WaystationException e) {
                 if (e.failure() != Failure.NOT_FOUND) {
                     throw e;
@@ -266,7 +276,7 @@ public final class PopConsumer implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             core.membership().leave(options.group());
-            core.closed(this);
+            core.unregister(this);
         }
     }
 }

@@ -24,11 +24,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Producer implements AutoCloseable {
 
-    /** Requests under way per topic: enough that the next is ready when a broker has done one. */
-    private static final int BATCHES_UNDER_WAY = 4;
+    /**
+     * The maximum number of batches in flight per topic. It keeps the next batch ready when a
+     * broker finishes one.
+     */
+    private static final int BATCHES_IN_FLIGHT_MAX = 4;
 
-    /** The same, of messages that travel alone. */
-    private static final int SINGLES_UNDER_WAY = 256;
+    /** The maximum number of unbatched messages in flight per topic. */
+    private static final int UNBATCHED_IN_FLIGHT_MAX = 256;
 
     private static final int SWEEP_MS = 50;
 
@@ -36,7 +39,7 @@ public final class Producer implements AutoCloseable {
     private final ProducerOptions options;
     private final Sender sender;
     private final MasterCalls calls;
-    private final Semaphore room;
+    private final Semaphore bufferPermits;
     private final Map<Object, Lane> lanes = new ConcurrentHashMap<>();
     private final ScheduledFuture<?> sweep;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -44,12 +47,12 @@ public final class Producer implements AutoCloseable {
     Producer(ClientCore core, ProducerOptions options) {
         this.core = core;
         this.options = options;
-        room = new Semaphore(options.bufferBytes());
+        bufferPermits = new Semaphore(options.bufferBytes());
         calls = new MasterCalls(core);
         sender = new Sender(core, options, this::release);
-        core.opened(this);
+        core.register(this);
         core.membership().joinAsProducer(options.group());
-        sweep = core.every(SWEEP_MS, this::failExpired);
+        sweep = core.schedulePeriodic(SWEEP_MS, this::failExpired);
     }
 
     /**
@@ -59,9 +62,10 @@ public final class Producer implements AutoCloseable {
      */
     public SendReceipt send(Message message) {
         PendingSend send = enqueue(message, true);
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - System.nanoTime());
-        // Whoever finds it expired completes it; the rest is for a machine that stands still.
-        return Failures.await(send.future, Math.max(1, leftMs) + options.attemptTimeoutMs());
+        long remainingMs = TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - System.nanoTime());
+        // The expiry sweep fails the future at its deadline. The extra time covers a stalled
+        // process.
+        return Failures.await(send.future, Math.max(1, remainingMs) + options.attemptTimeoutMs());
     }
 
     /**
@@ -76,15 +80,16 @@ public final class Producer implements AutoCloseable {
         return enqueue(message, false).future;
     }
 
-    private PendingSend enqueue(Message message, boolean direct) {
+    private PendingSend enqueue(Message message, boolean synchronous) {
         if (closed.get()) {
             throw new WaystationException(Failure.CLOSED, "the producer is closed");
         }
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.timeoutMs());
-        PendingSend send = new PendingSend(message, System.currentTimeMillis(), deadlineNs, direct);
+        PendingSend send =
+                new PendingSend(message, System.currentTimeMillis(), deadlineNs, synchronous);
         refuseTooLarge(send);
         Lane lane = lane(send);
-        takeRoom(send);
+        acquireBuffer(send);
         lane.add(send);
         return send;
     }
@@ -112,9 +117,9 @@ public final class Producer implements AutoCloseable {
         String topic = send.message.topic();
         String key = send.message.orderingKey();
         if (key == null) {
-            boolean alone = send.alone;
-            int window = alone ? SINGLES_UNDER_WAY : BATCHES_UNDER_WAY;
-            return lane(alone ? "alone " + topic : topic, topic, null, window);
+            boolean unbatched = send.unbatched;
+            int window = unbatched ? UNBATCHED_IN_FLIGHT_MAX : BATCHES_IN_FLIGHT_MAX;
+            return lane(unbatched ? "alone " + topic : topic, topic, null, window);
         }
         TopicRoute route = core.routes().cached(topic);
         if (route == null) {
@@ -130,9 +135,9 @@ public final class Producer implements AutoCloseable {
     }
 
     private Lane lane(Object name, String topic, @Nullable MessageQueue queue, int window) {
-        Lane known = lanes.get(name);
-        return known != null
-                ? known
+        Lane existing = lanes.get(name);
+        return existing != null
+                ? existing
                 : lanes.computeIfAbsent(
                         name,
                         absent ->
@@ -140,15 +145,15 @@ public final class Producer implements AutoCloseable {
                                         topic, queue, window, options, core.timer(), sender::send));
     }
 
-    private void takeRoom(PendingSend send) {
-        int bytes = room(send);
-        if (room.tryAcquire(bytes)) {
+    private void acquireBuffer(PendingSend send) {
+        int bytes = permitsFor(send);
+        if (bufferPermits.tryAcquire(bytes)) {
             return;
         }
         try {
-            long leftNs = send.deadlineNs - System.nanoTime();
+            long remainingNs = send.deadlineNs - System.nanoTime();
             if (options.whenFull() == ProducerOptions.WhenFull.BLOCK
-                    && room.tryAcquire(bytes, leftNs, TimeUnit.NANOSECONDS)) {
+                    && bufferPermits.tryAcquire(bytes, remainingNs, TimeUnit.NANOSECONDS)) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -163,17 +168,20 @@ public final class Producer implements AutoCloseable {
                         + " bytes are unacknowledged");
     }
 
-    /** What a message takes of the buffer; one that is larger than it takes all. */
-    private int room(PendingSend send) {
+    /**
+     * Returns the buffer permits that a message needs. A message larger than the buffer needs all
+     * of them.
+     */
+    private int permitsFor(PendingSend send) {
         return Math.min(send.heldBytes(), options.bufferBytes());
     }
 
     private void release(List<PendingSend> sends) {
         int bytes = 0;
         for (PendingSend send : sends) {
-            bytes += room(send);
+            bytes += permitsFor(send);
         }
-        room.release(bytes);
+        bufferPermits.release(bytes);
     }
 
     private void failExpired() {
@@ -184,14 +192,14 @@ public final class Producer implements AutoCloseable {
     }
 
     private void fail(Lane.Expired expired) {
-        for (PendingSend send : expired.underWay) {
+        for (PendingSend send : expired.inFlight) {
             core.callback(send::fail);
         }
-        if (!expired.waiting.isEmpty()) {
+        if (!expired.queued.isEmpty()) {
             core.callback(
                     () -> {
-                        expired.waiting.forEach(PendingSend::fail);
-                        release(expired.waiting);
+                        expired.queued.forEach(PendingSend::fail);
+                        release(expired.queued);
                     });
         }
     }
@@ -212,7 +220,7 @@ public final class Producer implements AutoCloseable {
         }
         MessageQueue queue = new MessageQueue(handle.topic(), handle.brokerName(), 0);
         Failures.await(
-                calls.untilTaken(queue, () -> recall(handle), done -> true),
+                calls.invokeWithRetry(queue, () -> recall(handle), done -> true),
                 core.options().awaitMs());
     }
 
@@ -234,10 +242,11 @@ public final class Producer implements AutoCloseable {
         lanes.values().forEach(lane -> lane.flush(true));
         try {
             long timeoutMs = (long) options.timeoutMs() + options.attemptTimeoutMs();
-            if (!room.tryAcquire(options.bufferBytes(), timeoutMs, TimeUnit.MILLISECONDS)) {
+            if (!bufferPermits.tryAcquire(
+                    options.bufferBytes(), timeoutMs, TimeUnit.MILLISECONDS)) {
                 return false;
             }
-            room.release(options.bufferBytes());
+            bufferPermits.release(options.bufferBytes());
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -253,7 +262,7 @@ public final class Producer implements AutoCloseable {
         if (closed.compareAndSet(false, true)) {
             flush();
             sweep.cancel(false);
-            core.closed(this);
+            core.unregister(this);
             core.membership().leaveAsProducer(options.group());
         }
     }

@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 /** Producer options. Not thread-safe; do not change them after {@link Waystation#producer}. */
 public final class ProducerOptions {
 
-    /** What a send does when the producer's buffer is full. */
+    /** The behavior of a send when the producer's buffer is full. */
     public enum WhenFull {
-        /** It waits for room until its deadline. */
+        /** The send blocks until buffer space is available or its deadline passes. */
         BLOCK,
-        /** It fails at once with {@link Failure#OVERLOADED}. */
+        /** The send fails immediately with {@link Failure#OVERLOADED}. */
         FAIL
     }
 
@@ -95,7 +95,10 @@ public final class ProducerOptions {
         return this;
     }
 
-    /** What happens when {@link #bufferBytes} is reached; default {@link WhenFull#BLOCK}. */
+    /**
+     * Sets the behavior of a send when {@link #bufferBytes} is reached; default {@link
+     * WhenFull#BLOCK}.
+     */
     public ProducerOptions whenFull(WhenFull choice) {
         whenFull = choice;
         return this;

@@ -28,7 +28,10 @@ public final class PullResult {
         maxOffset = header.maxOffset();
     }
 
-    /** Reads a response; codes that are no answer to a pull become their failure. */
+    /**
+     * Decodes a pull response. Throws a {@link WaystationException} if the response code is an
+     * error.
+     */
     static PullResult read(
             RemotingCommand response, MessageQueue queue, SubscriptionData subscription) {
         switch (response.code()) {
@@ -44,8 +47,8 @@ public final class PullResult {
         boolean moved = response.code() == ResponseCode.PULL_OFFSET_MOVED;
         List<ReceivedMessage> messages = new ArrayList<>();
         if (response.code() == ResponseCode.SUCCESS) {
-            messages = ReceivedMessage.all(response, view -> queue);
-            messages.removeIf(message -> !message.isWantedBy(subscription));
+            messages = ReceivedMessage.decodeAll(response, view -> queue);
+            messages.removeIf(message -> !message.matches(subscription));
         }
         return new PullResult(messages, moved, header);
     }
@@ -63,7 +66,7 @@ public final class PullResult {
         return offsetMoved;
     }
 
-    /** Where to pull next. */
+    /** Returns the offset for the next pull. */
     public long nextOffset() {
         return nextOffset;
     }

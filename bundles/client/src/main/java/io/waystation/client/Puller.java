@@ -25,7 +25,7 @@ public final class Puller {
         calls = new QueueCalls(core, false);
     }
 
-    /** The queues of a topic that can be read now. */
+    /** Returns the currently readable queues of a topic. */
     public List<MessageQueue> queues(String topic) {
         return await(core.routes().refresh(topic)).readable();
     }
@@ -67,12 +67,15 @@ public final class Puller {
         return await(calls.minOffset(queue));
     }
 
-    /** The offset that the next message will have. */
+    /** Returns the offset that the queue's next message will get. */
     public long maxOffset(MessageQueue queue) {
         return await(calls.maxOffset(queue));
     }
 
-    /** The first message stored at or after that time, or {@link #maxOffset} if there is none. */
+    /**
+     * Returns the offset of the first message stored at or after the given time, or {@link
+     * #maxOffset} if there is none.
+     */
     public long offsetAt(MessageQueue queue, long epochMs) {
         return await(calls.offsetAt(queue, epochMs));
     }

@@ -12,19 +12,22 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What is asked of one queue's broker. Any thread, nothing blocks. */
+/** Sends pull and offset requests to the broker of a queue. Thread-safe; no method blocks. */
 final class QueueCalls {
 
-    /** Bits of a pull: it may be held back; its subscription counts. */
+    /** The pull flag that allows the broker to hold the request as a long poll. */
     private static final int SUSPEND = 0x2;
 
+    /** The pull flag that makes the broker use the subscription in the request. */
     private static final int SUBSCRIPTION = 0x4;
 
     private final ClientCore core;
     private final boolean isConsumer;
 
     /**
-     * @param isConsumer whether the caller is a group member whose offsets the broker keeps
+     * Creates the request sender.
+     *
+     * @param isConsumer whether the caller is a group member whose offsets the broker stores
      */
     QueueCalls(ClientCore core, boolean isConsumer) {
         this.core = core;
@@ -34,7 +37,7 @@ final class QueueCalls {
     /**
      * Pulls messages.
      *
-     * @param holdMs how long the broker may wait for a message; 0: it answers at once
+     * @param holdMs the long-poll timeout; 0 makes the broker respond immediately
      */
     CompletableFuture<PullResult> pull(
             String group,
@@ -58,20 +61,20 @@ final class QueueCalls {
                         .addIfPresent(
                                 WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null);
         long timeoutMs = holdMs + core.options().callTimeoutMs();
-        return reader(queue)
+        return readAddress(queue)
                 .thenCompose(
                         address ->
                                 core.brokers()
-                                        .ask(
+                                        .invoke(
                                                 address,
                                                 request,
                                                 timeoutMs,
-                                                answer ->
+                                                response ->
                                                         PullResult.read(
-                                                                answer, queue, subscription)));
+                                                                response, queue, subscription)));
     }
 
-    /** How much one answer to a pull may bring. */
+    /** The message and byte limits of one pull response. */
     static final class PullLimits {
         final int messages;
         final int bytes;
@@ -86,19 +89,25 @@ final class QueueCalls {
         return offset(queue, request(RequestCode.GET_MIN_OFFSET, queue));
     }
 
-    /** The offset that the next message will have. */
+    /** Fetches the offset that the queue's next message will get. */
     CompletableFuture<Long> maxOffset(MessageQueue queue) {
         return offset(queue, request(RequestCode.GET_MAX_OFFSET, queue));
     }
 
-    /** The first message stored at or after that time; behind the last one if there is none. */
+    /**
+     * Fetches the offset of the first message stored at or after the given time, or the end offset
+     * if there is none.
+     */
     CompletableFuture<Long> offsetAt(MessageQueue queue, long epochMs) {
         return offset(
                 queue,
                 request(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, queue).add("timestamp", epochMs));
     }
 
-    /** The store time of the first message at or after an offset; -1 if none or unsupported. */
+    /**
+     * Fetches the store time of the first message at or after an offset; -1 if there is none or the
+     * broker does not support the query.
+     */
     CompletableFuture<Long> storeTimeFrom(MessageQueue queue, long offset) {
         return number(
                 queue,
@@ -109,7 +118,10 @@ final class QueueCalls {
                                 : response.requiredLong("timestamp"));
     }
 
-    /** How many offsets from this one to the end of the queue have expired or lie in a gap. */
+    /**
+     * Counts the offsets from {@code offset} to the end of the queue that have expired or lie in a
+     * gap.
+     */
     CompletableFuture<Long> missingFrom(MessageQueue queue, long offset) {
         return number(
                 queue,
@@ -127,38 +139,38 @@ final class QueueCalls {
 
     private CompletableFuture<Long> number(
             MessageQueue queue, RemotingCommand request, Function<RemotingCommand, Long> read) {
-        return reader(queue)
+        return readAddress(queue)
                 .thenCompose(
                         address ->
                                 core.brokers()
-                                        .askForSuccess(
+                                        .invokeForSuccess(
                                                 address,
                                                 request,
                                                 core.options().callTimeoutMs(),
                                                 read));
     }
 
-    /** The offset of the group's next message there, if it has one. */
+    /** Fetches the group's committed offset in a queue, if it has one. */
     CompletableFuture<OptionalLong> committed(String group, MessageQueue queue) {
         RemotingCommand request =
                 request(RequestCode.QUERY_CONSUMER_OFFSET, queue)
                         .add("consumerGroup", group)
                         .add("setZeroIfNotFound", false);
-        return reader(queue)
+        return readAddress(queue)
                 .thenCompose(
                         address ->
                                 core.brokers()
-                                        .ask(
+                                        .invoke(
                                                 address,
                                                 request,
                                                 core.options().callTimeoutMs(),
                                                 QueueCalls::committed));
     }
 
-    private static OptionalLong committed(RemotingCommand answer) {
-        return answer.code() == ResponseCode.QUERY_NOT_FOUND
+    private static OptionalLong committed(RemotingCommand response) {
+        return response.code() == ResponseCode.QUERY_NOT_FOUND
                 ? OptionalLong.empty()
-                : OptionalLong.of(Connections.succeeded(answer).requiredLong("offset"));
+                : OptionalLong.of(Connections.requireSuccess(response).requiredLong("offset"));
     }
 
     CompletableFuture<Void> commit(String group, MessageQueue queue, long offset) {
@@ -166,7 +178,9 @@ final class QueueCalls {
     }
 
     /**
-     * @param isReset whether an operator moves the offset, which the broker audits
+     * Commits an offset.
+     *
+     * @param isReset whether this is an operator's offset reset, which the broker audits
      */
     CompletableFuture<Void> commit(String group, MessageQueue queue, long offset, boolean isReset) {
         RemotingCommand request =
@@ -175,24 +189,24 @@ final class QueueCalls {
                         .add("commitOffset", offset)
                         .addIfPresent(WaystationRequestCode.CONSUMER_FIELD, isConsumer ? "1" : null)
                         .addIfPresent(WaystationRequestCode.RESET_FIELD, isReset ? "true" : null);
-        return reader(queue)
+        return readAddress(queue)
                 .thenCompose(
                         address ->
                                 core.brokers()
-                                        .<Void>askForSuccess(
+                                        .<Void>invokeForSuccess(
                                                 address,
                                                 request,
                                                 core.options().callTimeoutMs(),
-                                                answer -> null));
+                                                response -> null));
     }
 
-    /** Where the queue can be read now. */
-    CompletableFuture<String> reader(MessageQueue queue) {
+    /** Resolves the address of a broker from which the queue can be read. */
+    CompletableFuture<String> readAddress(MessageQueue queue) {
         return core.routes()
                 .get(queue.topic())
                 .thenApply(
                         route -> {
-                            String address = route.reader(queue.brokerName());
+                            String address = route.readAddress(queue.brokerName());
                             if (address == null) {
                                 throw new WaystationException(
                                         Failure.UNAVAILABLE, "no broker has " + queue + " now");

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The brokers' locks on the queues of an ordered consumer. A broker holds a lock for 60 s after it
- * was last asked for; a member counts on it for 30 s.
+ * Acquires and renews the broker-side queue locks of an ordered consumer. A broker keeps a lock for
+ * 60 s after the last renewal; the consumer relies on it for only 30 s.
  */
 final class QueueLocks {
 
@@ -41,13 +41,15 @@ final class QueueLocks {
         this.onLocked = onLocked;
     }
 
-    /** Asks for the lock of one queue and waits for the answer; false if it is not given. */
+    /**
+     * Requests the lock of one queue and waits for the response. Returns whether the lock is held.
+     */
     boolean lock(QueueReader reader) {
         renew(Collections.singleton(reader));
         return reader.isLocked();
     }
 
-    /** Asks for the locks of all, broker by broker, and waits for the answers. */
+    /** Acquires or renews the locks of all given queues, with one blocking request per broker. */
     void renew(Collection<QueueReader> readers) {
         Map<String, Map<MessageQueue, QueueReader>> byAddress = new LinkedHashMap<>();
         for (QueueReader reader : readers) {
@@ -68,12 +70,12 @@ final class QueueLocks {
             locked =
                     Failures.await(
                             core.brokers()
-                                    .askForSuccess(
+                                    .invokeForSuccess(
                                             address,
                                             request(RequestCode.LOCK_BATCH_MQ, readers.keySet()),
                                             core.options().callTimeoutMs(),
-                                            answer ->
-                                                    LockBatchResponse.decode(answer.bodyBytes())
+                                            response ->
+                                                    LockBatchResponse.decode(response.bodyBytes())
                                                             .locked()),
                             core.options().callTimeoutMs() + core.options().connectTimeoutMs());
         } catch (WaystationException e) {
@@ -91,7 +93,7 @@ final class QueueLocks {
                 });
     }
 
-    /** Gives a lock back; where that does not arrive, it runs out by itself. */
+    /** Releases a lock with a one-way request. If the request is lost, the lock expires. */
     void unlock(MessageQueue queue) {
         String address = master(queue);
         if (address != null) {

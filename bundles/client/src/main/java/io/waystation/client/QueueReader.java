@@ -13,25 +13,31 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads one queue for a consumer: pulls while there is room, keeps what is not consumed, knows the
- * offset that can be committed. Any thread; nothing blocks.
+ * Reads one queue for a consumer. It pulls while the buffer has space, holds unconsumed messages
+ * and tracks the offset that can be committed. Thread-safe; no method blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class QueueReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
-    /** How long a broker may hold a pull when there is nothing. */
-    private static final long HOLD_MS = 15_000;
+    /** The long-poll timeout of a pull. */
+    private static final long LONG_POLL_MS = 15_000;
 
-    /** So much is held in any case; and no more before the queue's share is known. */
-    private static final long HELD_BYTES_MIN = 64 * 1024;
+    /**
+     * The minimum buffer limit per queue, which also applies until the queue's share of the buffer
+     * is set.
+     */
+    private static final long BUFFER_BYTES_MIN = 64 * 1024;
 
     private static final long RETRY_MS_MAX = 1_000;
     private static final long RETRY_SOON_MS = 50;
 
-    /** A pull that found nothing and was not held is not repeated at once. */
-    private static final long HELD_NS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
+    /**
+     * An empty pull that returns faster than this duration is repeated only after a delay, to avoid
+     * a busy loop.
+     */
+    private static final long EMPTY_PULL_NS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
     final MessageQueue queue;
     private final ClientCore core;
@@ -40,21 +46,21 @@ final class QueueReader {
     private final QueueCalls calls;
     private final Deliverer deliverer;
 
-    private volatile @Nullable String warned;
+    private volatile @Nullable String lastWarning;
     private volatile boolean leaving;
     private volatile boolean locked;
     private volatile long lockedUntilNs;
 
     // Guarded by this.
-    private final ArrayDeque<Delivery> open = new ArrayDeque<>();
+    private final ArrayDeque<Delivery> pending = new ArrayDeque<>();
     private long nextOffset;
     private long committed = -1;
-    private long heldBytes;
-    private long heldBytesMax = HELD_BYTES_MIN;
+    private long bufferedBytes;
+    private long bufferedBytesMax = BUFFER_BYTES_MIN;
     private boolean hasRoom = true;
     private boolean dropped;
 
-    /** Pulls that failed since one did not. */
+    /** The number of consecutive failed pulls. */
     private int failures;
 
     QueueReader(
@@ -72,7 +78,7 @@ final class QueueReader {
         this.deliverer = deliverer;
     }
 
-    /** Begins to pull. */
+    /** Starts pulling at the given offset. */
     void start(long offset) {
         synchronized (this) {
             nextOffset = offset;
@@ -81,28 +87,31 @@ final class QueueReader {
         pull();
     }
 
-    /** This queue's share of the consumer's buffer. */
-    synchronized void bound(long bytes) {
-        heldBytesMax = Math.max(HELD_BYTES_MIN, bytes);
+    /** Sets this queue's share of the consumer's buffer. */
+    synchronized void setBufferLimit(long bytes) {
+        bufferedBytesMax = Math.max(BUFFER_BYTES_MIN, bytes);
     }
 
-    /** Pulls no more, delivers no more, commits no more; what runs, runs on. */
+    /** Stops pulling, delivering and committing. Running listener calls are not interrupted. */
     synchronized void drop() {
         dropped = true;
-        open.clear();
+        pending.clear();
     }
 
-    /** Delivers no more, as before a {@link #drop}; what runs, runs on and still counts. */
+    /**
+     * Stops delivering, in preparation for {@link #drop}. Running listener calls continue and still
+     * advance the offset.
+     */
     void startLeaving() {
         leaving = true;
     }
 
-    /** True: nothing is to be delivered any more. */
+    /** Returns whether delivery has stopped. */
     boolean isLeaving() {
         return leaving || isDropped();
     }
 
-    /** The broker has given this member the lock of the queue until then. */
+    /** Records that this member holds the queue's lock until {@code untilNs}. */
     void locked(long untilNs) {
         lockedUntilNs = untilNs;
         locked = true;
@@ -126,9 +135,9 @@ final class QueueReader {
             if (dropped) {
                 return;
             }
-            hasRoom = heldBytes < heldBytesMax;
+            hasRoom = bufferedBytes < bufferedBytesMax;
             if (!hasRoom) {
-                // Whoever finishes enough of it pulls again.
+                // Pulling resumes in done() once half of the buffer is free.
                 return;
             }
             offset = nextOffset;
@@ -140,7 +149,7 @@ final class QueueReader {
                         offset,
                         subscription,
                         new QueueCalls.PullLimits(options.pullMessages(), options.pullBytes()),
-                        HOLD_MS)
+                        LONG_POLL_MS)
                 .whenComplete(
                         (result, thrown) -> {
                             if (thrown == null) {
@@ -151,7 +160,7 @@ final class QueueReader {
                         });
     }
 
-    private void pulled(PullResult result, long tookNs) {
+    private void pulled(PullResult result, long elapsedNs) {
         List<Delivery> deliveries = new ArrayList<>(result.messages().size());
         long next;
         synchronized (this) {
@@ -159,23 +168,24 @@ final class QueueReader {
                 return;
             }
             failures = 0;
-            // A queue that ends earlier than before is another one: its topic was made anew.
-            boolean isAnew = result.offsetMoved() && result.maxOffset() < nextOffset;
-            next = isAnew ? result.minOffset() : result.nextOffset();
+            // If the end offset has moved backwards, the topic was recreated, so reading restarts
+            // at the beginning.
+            boolean isRecreated = result.offsetMoved() && result.maxOffset() < nextOffset;
+            next = isRecreated ? result.minOffset() : result.nextOffset();
             nextOffset = next;
             for (ReceivedMessage message : result.messages()) {
                 Delivery delivery = new Delivery(this, message);
-                open.add(delivery);
+                pending.add(delivery);
                 deliveries.add(delivery);
-                heldBytes += message.heldBytes();
+                bufferedBytes += message.bufferedBytes();
             }
         }
         if (result.offsetMoved()) {
             LOG.warn("{} continues at {}: its offset was out of range", queue, next);
         }
         deliverer.deliver(this, deliveries);
-        if (deliveries.isEmpty() && tookNs < HELD_NS_MIN) {
-            core.later(this::pull, RETRY_SOON_MS);
+        if (deliveries.isEmpty() && elapsedNs < EMPTY_PULL_NS_MIN) {
+            core.schedule(this::pull, RETRY_SOON_MS);
         } else {
             pull();
         }
@@ -186,12 +196,13 @@ final class QueueReader {
             return;
         }
         warnOnce(failure);
-        core.routes().renew(queue.topic());
+        core.routes().refreshAfterFailure(queue.topic());
         if (failure.failure() == Failure.NOT_FOUND) {
-            // A broker that has started anew has not heard of the group yet.
+            // A restarted broker does not have the group's subscription until it receives a
+            // heartbeat.
             core.membership().heartbeat();
         }
-        core.later(this::pull, retryMs(failure.failure()));
+        core.schedule(this::pull, retryMs(failure.failure()));
     }
 
     private synchronized long retryMs(Failure failure) {
@@ -206,27 +217,32 @@ final class QueueReader {
         }
     }
 
-    /** What is refused is refused again, each second: it is told once, as others come and go. */
+    /**
+     * Logs a failed pull. A refusal recurs every second, so each distinct refusal is logged once as
+     * a warning. Other failures are transient and are logged at debug level.
+     */
     private void warnOnce(WaystationException failure) {
         String message = Failures.message(failure);
-        if (failure.failure() == Failure.REFUSED && !message.equals(warned)) {
+        if (failure.failure() == Failure.REFUSED && !message.equals(lastWarning)) {
             LOG.warn("{} cannot be pulled: {}", queue, message);
-            warned = message;
+            lastWarning = message;
         } else {
             LOG.debug("pull of {} failed", queue, failure);
         }
     }
 
-    /** A message is consumed. */
+    /** Marks a message as consumed, and resumes pulling if enough buffer space is free. */
     void done(Delivery delivery) {
         boolean pullAgain;
         synchronized (this) {
             delivery.done = true;
-            for (Delivery first = open.peek(); first != null && first.done; first = open.peek()) {
-                open.poll();
+            for (Delivery first = pending.peek();
+                    first != null && first.done;
+                    first = pending.peek()) {
+                pending.poll();
             }
-            heldBytes -= delivery.message.heldBytes();
-            pullAgain = !hasRoom && heldBytes <= heldBytesMax / 2;
+            bufferedBytes -= delivery.message.bufferedBytes();
+            pullAgain = !hasRoom && bufferedBytes <= bufferedBytesMax / 2;
             hasRoom |= pullAgain;
         }
         if (pullAgain) {
@@ -234,13 +250,15 @@ final class QueueReader {
         }
     }
 
-    /** The offset of the first message that is not consumed. */
+    /** Returns the offset of the first unconsumed message. */
     synchronized long consumedOffset() {
-        Delivery first = open.peek();
+        Delivery first = pending.peek();
         return first == null ? nextOffset : first.message.offset();
     }
 
-    /** The offset to commit, or null if it is committed or no longer this reader's. */
+    /**
+     * Returns the offset to commit, or null if it is already committed or this reader was dropped.
+     */
     synchronized @Nullable Long uncommitted() {
         long offset = consumedOffset();
         return dropped || offset == committed ? null : offset;

@@ -27,7 +27,7 @@ import java.util.zip.Inflater;
 /** A stored message. Immutable; properties are decoded lazily. */
 public final class ReceivedMessage {
 
-    /** What a message costs in memory beside its bytes, about. */
+    /** The approximate memory overhead per message, in addition to its encoded size. */
     private static final int OVERHEAD_BYTES = 256;
 
     private static final int INFLATED_BYTES_MAX = 64 * 1024 * 1024;
@@ -45,7 +45,7 @@ public final class ReceivedMessage {
     private final byte[] storedBody;
     private final ByteBuffer properties;
 
-    /** Copies what it needs of the message under the view. */
+    /** Copies the required fields from a message view. */
     ReceivedMessage(StoredMessage stored, MessageQueue queue) {
         this.queue = queue;
         offset = stored.queueOffset();
@@ -59,17 +59,17 @@ public final class ReceivedMessage {
         properties = ByteBuffer.wrap(bytes(stored.propertiesBytes()));
     }
 
-    /** Copies the message from a view. The copy does not know its broker group. */
+    /** Copies a message from a view. The broker group name of the copy's queue is empty. */
     public static ReceivedMessage of(StoredMessage stored) {
         return new ReceivedMessage(stored, new MessageQueue(stored.topic(), "", stored.queueId()));
     }
 
     /**
-     * The messages in the body of a response.
+     * Decodes all messages in the body of a response.
      *
-     * @param queue says where one was read from
+     * @param queue returns the queue from which a message was read
      */
-    static List<ReceivedMessage> all(
+    static List<ReceivedMessage> decodeAll(
             RemotingCommand response, Function<StoredMessage, MessageQueue> queue) {
         List<ReceivedMessage> messages = new ArrayList<>();
         ByteBuffer body = response.body().nioBuffer();
@@ -81,8 +81,11 @@ public final class ReceivedMessage {
         return messages;
     }
 
-    /** Brokers filter by the hash of a tag. */
-    boolean isWantedBy(SubscriptionData subscription) {
+    /**
+     * Returns whether the tag matches the subscription. The client must check because brokers
+     * compare only tag hashes.
+     */
+    boolean matches(SubscriptionData subscription) {
         return subscription.tags().isEmpty() || subscription.tags().contains(tag());
     }
 
@@ -92,18 +95,21 @@ public final class ReceivedMessage {
         return bytes;
     }
 
-    /** The topic that it was sent to, also when it comes by way of a retry topic. */
+    /**
+     * Returns the topic to which the message was originally sent, even if it was read from a retry
+     * topic.
+     */
     public String topic() {
         String original = property(PropertyName.RETRY_TOPIC);
         return original == null ? queue.topic() : original;
     }
 
-    /** The queue that it was read from. */
+    /** Returns the queue from which the message was read. */
     public MessageQueue queue() {
         return queue;
     }
 
-    /** Returns its offset in the queue. */
+    /** Returns the message's offset in its queue. */
     public long offset() {
         return offset;
     }
@@ -125,7 +131,7 @@ public final class ReceivedMessage {
         return sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK);
     }
 
-    /** The body as UTF-8 text. */
+    /** Returns the body as UTF-8 text. */
     public String text() {
         return new String(body(), StandardCharsets.UTF_8);
     }
@@ -138,7 +144,7 @@ public final class ReceivedMessage {
         return unique == null ? brokerMessageId() : unique;
     }
 
-    /** The broker's id, by which it can be looked up. */
+    /** Returns the broker-assigned id, which {@link Admin#message} accepts. */
     public String brokerMessageId() {
         return OffsetMessageId.encode(storeHost, physicalOffset);
     }
@@ -162,7 +168,7 @@ public final class ReceivedMessage {
         return MessageProperties.get(properties, name);
     }
 
-    /** All properties, those of the protocol too. */
+    /** Returns all properties, including protocol properties. */
     public Map<String, String> properties() {
         return MessageProperties.toMap(properties);
     }
@@ -172,12 +178,12 @@ public final class ReceivedMessage {
         return bornAtMs;
     }
 
-    /** When the broker stored it, epoch ms. */
+    /** Returns the time at which the broker stored the message, in epoch ms. */
     public long storedAtMs() {
         return storedAtMs;
     }
 
-    /** 1 at its first delivery to the group, one more at each redelivery. */
+    /** Returns the delivery attempt number, which is 1 for the first delivery to the group. */
     public int attempt() {
         return reconsumeTimes + 1;
     }
@@ -186,8 +192,8 @@ public final class ReceivedMessage {
         return physicalOffset;
     }
 
-    /** What it takes of a consumer's buffer. */
-    int heldBytes() {
+    /** Returns the number of bytes that this message occupies in a consumer's buffer. */
+    int bufferedBytes() {
         return storedBody.length + properties.capacity() + OVERHEAD_BYTES;
     }
 
@@ -205,7 +211,8 @@ public final class ReceivedMessage {
             while (!inflater.finished()) {
                 int length = inflater.inflate(chunk);
                 out.write(chunk, 0, length);
-                // Nothing more comes when it is cut short, or wants a dictionary that nobody has.
+                // The inflater makes no progress if the input is truncated or needs a preset
+                // dictionary.
                 if ((length == 0 && !inflater.finished()) || out.size() > INFLATED_BYTES_MAX) {
                     throw new DataFormatException("the body is truncated or too large");
                 }

@@ -13,44 +13,49 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Routes of the topics in use: asked for once, again from time to time, and at once when something
- * fails or a name server tells of a change. A route that cannot be renewed stays. Any thread,
- * nothing blocks.
+ * Caches the routes of the topics in use. A route is fetched on first use, and refreshed
+ * periodically, after a failure and when a name server reports a change. If a refresh fails, the
+ * cached route is kept. Thread-safe; no method blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Routes {
 
-    /** Queues of a topic that a send makes, where the broker allows as many. */
+    /** The number of queues of an auto-created topic, unless the broker allows fewer. */
     private static final int NEW_TOPIC_QUEUES = 4;
 
     private final NameServers nameServers;
-    private final Consumer<String> onVanished;
-    private final Map<String, TopicRoute> known = new ConcurrentHashMap<>();
-    private final Map<String, CompletableFuture<TopicRoute>> asked = new ConcurrentHashMap<>();
+    private final Consumer<String> onBrokerRemoved;
+    private final Map<String, TopicRoute> cache = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<TopicRoute>> inFlight = new ConcurrentHashMap<>();
 
     /**
-     * @param onVanished is told the address of a broker that is in no route any more
+     * Creates an empty cache.
+     *
+     * @param onBrokerRemoved receives the address of each broker that is no longer in any route
      */
-    Routes(NameServers nameServers, Consumer<String> onVanished) {
+    Routes(NameServers nameServers, Consumer<String> onBrokerRemoved) {
         this.nameServers = nameServers;
-        this.onVanished = onVanished;
+        this.onBrokerRemoved = onBrokerRemoved;
     }
 
     @Nullable TopicRoute cached(String topic) {
-        return known.get(topic);
+        return cache.get(topic);
     }
 
-    /** The route in hand, or the name server's. */
+    /** Returns the cached route, or fetches it if it is missing or provisional. */
     CompletableFuture<TopicRoute> get(String topic) {
-        TopicRoute route = known.get(topic);
+        TopicRoute route = cache.get(topic);
         return route == null || route.provisional()
                 ? refresh(topic)
                 : CompletableFuture.completedFuture(route);
     }
 
-    /** Like {@link #get}; a topic that may be made by a send has a provisional route. */
+    /**
+     * Returns the route for a send. A missing topic that can be auto-created gets a provisional
+     * route.
+     */
     CompletableFuture<TopicRoute> forSending(String topic) {
-        TopicRoute route = known.get(topic);
+        TopicRoute route = cache.get(topic);
         if (route != null) {
             return CompletableFuture.completedFuture(route);
         }
@@ -80,15 +85,15 @@ final class Routes {
                             }
                             TopicRoute route =
                                     TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
-                            TopicRoute other = known.putIfAbsent(topic, route);
+                            TopicRoute other = cache.putIfAbsent(topic, route);
                             return other == null ? route : other;
                         });
     }
 
-    /** Asks the name server now; who asks meanwhile gets the same answer. */
+    /** Fetches a route from a name server. Concurrent calls for a topic share one request. */
     CompletableFuture<TopicRoute> refresh(String topic) {
-        CompletableFuture<TopicRoute> mine = new CompletableFuture<>();
-        CompletableFuture<TopicRoute> other = asked.putIfAbsent(topic, mine);
+        CompletableFuture<TopicRoute> result = new CompletableFuture<>();
+        CompletableFuture<TopicRoute> other = inFlight.putIfAbsent(topic, result);
         if (other != null) {
             return other;
         }
@@ -97,39 +102,42 @@ final class Routes {
                 .thenApply(data -> TopicRoute.of(topic, data))
                 .whenComplete(
                         (route, thrown) -> {
-                            asked.remove(topic, mine);
+                            inFlight.remove(topic, result);
                             if (thrown == null) {
-                                TopicRoute before = known.put(topic, route);
-                                mine.complete(route);
-                                dropVanished(before);
+                                TopicRoute before = cache.put(topic, route);
+                                result.complete(route);
+                                reportRemovedBrokers(before);
                             } else {
-                                mine.completeExceptionally(Failures.of(thrown));
+                                result.completeExceptionally(Failures.of(thrown));
                             }
                         });
-        return mine;
+        return result;
     }
 
     /**
-     * A route led to nobody who serves: asks for it again, and another name server than the last
-     * time, for that one may be cut off from the others. What fails keeps its route.
+     * Refreshes a route that led to no available broker. It uses a different name server, because
+     * the last one may be partitioned from the others. The cached route is kept on failure.
      */
-    void renew(String topic) {
-        nameServers.askAnother();
-        askAgain(topic);
+    void refreshAfterFailure(String topic) {
+        nameServers.rotate();
+        refreshQuietly(topic);
     }
 
-    private void askAgain(String topic) {
+    private void refreshQuietly(String topic) {
         refresh(topic)
                 .exceptionally(
                         failure -> {
-                            renewProvisional(topic);
+                            refreshProvisional(topic);
                             return null;
                         });
     }
 
-    /** While a topic is not there, its route leads to whoever would make it now. */
-    private void renewProvisional(String topic) {
-        TopicRoute before = known.get(topic);
+    /**
+     * Refreshes the provisional route of a missing topic, so that it leads to the brokers that
+     * would now create the topic.
+     */
+    private void refreshProvisional(String topic) {
+        TopicRoute before = cache.get(topic);
         if (before != null && before.provisional()) {
             nameServers
                     .route(Names.AUTO_CREATE_TOPIC)
@@ -137,60 +145,67 @@ final class Routes {
                             template -> {
                                 TopicRoute route =
                                         TopicRoute.provisional(topic, template, NEW_TOPIC_QUEUES);
-                                if (known.replace(topic, before, route)) {
-                                    dropVanished(before);
+                                if (cache.replace(topic, before, route)) {
+                                    reportRemovedBrokers(before);
                                 }
                             });
         }
     }
 
     /**
-     * A name server tells that a route has changed: asks for it. An answer that is under way may be
-     * the one before; then another follows.
+     * Refreshes a route after a change notification. A request in flight may return the old route,
+     * so a new request follows it.
      */
     CompletableFuture<TopicRoute> changed(String topic) {
-        CompletableFuture<TopicRoute> underWay = asked.get(topic);
-        return underWay == null
+        CompletableFuture<TopicRoute> pending = inFlight.get(topic);
+        return pending == null
                 ? refresh(topic)
-                : underWay.handle((route, thrown) -> refresh(topic)).thenCompose(next -> next);
+                : pending.handle((route, thrown) -> refresh(topic)).thenCompose(next -> next);
     }
 
-    /** Asks for all routes in use again. */
-    void renewAll() {
-        known.keySet().forEach(this::askAgain);
+    /** Refreshes all cached routes. */
+    void refreshAll() {
+        cache.keySet().forEach(this::refreshQuietly);
     }
 
-    /** The connection to a broker is lost: asks for the routes that lead to it. */
-    void renewThrough(String address) {
-        nameServers.askAnother();
-        known.forEach(
+    /** Refreshes the routes that contain a broker whose connection was lost. */
+    void refreshRoutesTo(String address) {
+        nameServers.rotate();
+        cache.forEach(
                 (topic, route) -> {
                     if (route.addresses().contains(address)) {
-                        askAgain(topic);
+                        refreshQuietly(topic);
                     }
                 });
     }
 
-    /** What waits for a broker that no route leads to any more waits in vain. */
-    private void dropVanished(@Nullable TopicRoute before) {
+    /**
+     * Reports the brokers that are no longer in any route, so that their pending requests fail
+     * instead of timing out.
+     */
+    private void reportRemovedBrokers(@Nullable TopicRoute before) {
         if (before != null) {
-            Set<String> vanished = new LinkedHashSet<>(before.addresses());
-            vanished.removeAll(brokerAddresses(true));
-            vanished.forEach(onVanished);
+            Set<String> removed = new LinkedHashSet<>(before.addresses());
+            removed.removeAll(brokerAddresses(true));
+            removed.forEach(onBrokerRemoved);
         }
     }
 
-    /** Forgets a topic that was deleted. */
+    /** Removes the route of a deleted topic from the cache. */
     void forget(String topic) {
-        known.remove(topic);
+        cache.remove(topic);
     }
 
-    /** The masters' addresses, of slaves too if wanted, of all routes in use. */
+    /**
+     * Returns the master addresses of all cached routes, and the slave addresses if {@code
+     * withSlaves} is set.
+     */
     Set<String> brokerAddresses(boolean withSlaves) {
         Set<String> addresses = new LinkedHashSet<>();
-        for (TopicRoute route : known.values()) {
-            Collection<String> some = withSlaves ? route.addresses() : route.masters().values();
-            addresses.addAll(some);
+        for (TopicRoute route : cache.values()) {
+            Collection<String> routeAddresses =
+                    withSlaves ? route.addresses() : route.masters().values();
+            addresses.addAll(routeAddresses);
         }
         return addresses;
     }

@@ -6,7 +6,10 @@ import io.waystation.wire.Serialization;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Gives messages that could not be consumed back to their broker. Any thread, nothing blocks. */
+/**
+ * Sends messages whose listener failed back to their broker, for redelivery or dead-lettering.
+ * Thread-safe; no method blocks.
+ */
 final class SendBack {
 
     /** The broker chooses the delay by the number of deliveries so far. */
@@ -22,7 +25,10 @@ final class SendBack {
         this.options = options;
     }
 
-    /** Has it delivered again later, or put to the dead letters after its last attempt. */
+    /**
+     * Requests a later redelivery. The broker dead-letters the message if this was its last
+     * attempt.
+     */
     CompletableFuture<Void> retryLater(ReceivedMessage message) {
         return send(message, BROKERS_DELAY);
     }
@@ -51,7 +57,7 @@ final class SendBack {
                         .add("maxReconsumeTimes", options.maxAttempts() - 1)
                         .add("bname", message.queue().brokerName());
         return core.brokers()
-                .<Void>askForSuccess(
-                        address, request, core.options().callTimeoutMs(), answer -> null);
+                .<Void>invokeForSuccess(
+                        address, request, core.options().callTimeoutMs(), response -> null);
     }
 }

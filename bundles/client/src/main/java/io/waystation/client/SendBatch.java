@@ -4,20 +4,25 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Messages that travel in one request. Owned by one thread at a time: who sends or answers it. */
+/**
+ * The messages of one send request. Owned by one thread at a time: the one that sends the request
+ * or handles its response.
+ */
 final class SendBatch {
 
     final Lane lane;
 
-    /** Replaced, never changed. */
+    /** The remaining messages. The list is replaced, never modified. */
     volatile List<PendingSend> sends;
 
-    /** Of all it began with. */
+    /** The initial number of messages, including any that have since expired. */
     final int size;
 
     int attempts;
 
-    /** The group that failed last, which is tried again only where there is no other. */
+    /**
+     * The broker group of the last failed attempt, which is retried only if no other is available.
+     */
     @Nullable String failedBroker;
 
     SendBatch(Lane lane, List<PendingSend> sends) {

@@ -47,12 +47,12 @@ public final class SendReceipt {
         this.recallHandle = recallHandle;
     }
 
-    /** The id that this client gave the message; a resent message keeps it. */
+    /** Returns the producer-assigned message id, which resends keep. */
     public String id() {
         return id;
     }
 
-    /** The broker's id, by which it can be looked up. */
+    /** Returns the broker-assigned id, which {@link Admin#message} accepts. */
     public String brokerMessageId() {
         return brokerMessageId;
     }

@@ -16,55 +16,60 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The requests of sends. Each is for the master alone: one that came to it by a detour could be
- * stored after the next. Stateless.
+ * Builds send requests. Each is marked for the master only, because a forwarded request could be
+ * stored after a later one. Stateless.
  */
 final class SendRequests {
 
-    /** Five numbers and a length before the parts of a message in a batch. */
+    /** The framing overhead per message in a batch: five 4-byte fields and a 2-byte length. */
     static final int BATCH_ENTRY_BYTES = 22;
 
     private static final int DEFAULT_TOPIC_QUEUES = 4;
 
-    /** What a system flag says of body and tags; the rest is the broker's. */
-    private static final int OF_THE_BODY =
+    /** The system flag bits that describe the body and tags. The broker sets the other bits. */
+    private static final int PRODUCER_FLAGS =
             SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK | SysFlag.MULTI_TAGS;
 
     private SendRequests() {}
 
-    /** The request that sends these to that queue: one alone, or several as a batch. */
+    /** Builds the request that sends one message, or several as a batch, to a queue. */
     static RemotingCommand of(String group, MessageQueue queue, List<PendingSend> sends) {
         PendingSend first = sends.get(0);
         if (sends.size() == 1) {
             int sysFlag = first.message.isHalf() ? SysFlag.TRANSACTION_PREPARED : 0;
-            return head(RequestCode.SEND_MESSAGE_V2, group, queue, first.bornAtMs)
+            return header(RequestCode.SEND_MESSAGE_V2, group, queue, first.bornAtMs)
                     .add("f", sysFlag | first.message.compression())
                     .add("h", 0)
                     .add("i", first.properties)
                     .withBody(copy(first.message.bodyInPlace()));
         }
-        return head(RequestCode.SEND_BATCH_MESSAGE, group, queue, first.bornAtMs)
+        return header(RequestCode.SEND_BATCH_MESSAGE, group, queue, first.bornAtMs)
                 .add("f", 0)
                 .add("h", 0)
                 .add("m", true)
                 .withBody(batch(sends));
     }
 
-    /** The request that has a message stored once more, its body as it is, compressed or not. */
-    static RemotingCommand again(
+    /**
+     * Builds the request that republishes a stored message with its body unchanged, even if it is
+     * compressed.
+     */
+    static RemotingCommand republish(
             String group, MessageQueue queue, StoredMessage message, ByteBuffer properties) {
         int retries = queue.topic().equals(message.topic()) ? message.reconsumeTimes() : 0;
-        return head(RequestCode.SEND_MESSAGE_V2, group, queue, message.bornTimestamp())
-                .add("f", message.sysFlag() & OF_THE_BODY)
+        return header(RequestCode.SEND_MESSAGE_V2, group, queue, message.bornTimestamp())
+                .add("f", message.sysFlag() & PRODUCER_FLAGS)
                 .add("h", message.flag())
                 .add("i", properties)
                 .add("j", retries)
-                // As the limit too, so that a retry does not become a dead letter.
+                // The retry limit equals the retry count, so the broker does not dead-letter a
+                // republished retry.
                 .add("l", retries)
                 .withBody(copy(message.body()));
     }
 
-    private static RemotingCommand head(int code, String group, MessageQueue queue, long bornAtMs) {
+    private static RemotingCommand header(
+            int code, String group, MessageQueue queue, long bornAtMs) {
         return RemotingCommand.request(code, Serialization.BINARY)
                 .withRemark(SendRequestHeader.FOR_MASTER)
                 .add("a", group)

@@ -16,32 +16,39 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Takes batches to brokers: chooses the queue, sends, reads the answer, tries again where that is
- * safe. Runs on whatever thread has something for it; nothing blocks.
+ * Sends batches to brokers: selects a queue, sends the request, handles the response and retries
+ * when that is safe. Runs on the calling thread, the I/O threads and the timer thread; no method
+ * blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sender {
 
     private static final long BUSY_BACKOFF_MS_MAX = 640;
 
-    /** Where a topic is unknown after that many tries, it is not there. */
-    private static final int ATTEMPTS_TO_FIND = 3;
+    /** The number of attempts after which an unknown or unwritable topic is a final failure. */
+    private static final int STALE_ROUTE_ATTEMPTS_MAX = 3;
 
-    /** Before a try its route is asked for, so late that a new master is found by it. */
-    private static final long ROUTE_MS = 5;
+    /**
+     * The time before a retry at which the route is refreshed. It is short so that the route
+     * includes a newly elected master.
+     */
+    private static final long ROUTE_REFRESH_LEAD_MS = 5;
 
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final ClientCore core;
     private final ProducerOptions options;
     private final Consumer<List<PendingSend>> release;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger roundRobin = new AtomicInteger();
 
-    /** Broker groups that failed, and until when they are taken only where there is no other. */
+    /** The time until which each failed broker group is used only if no other is available. */
     private final Map<String, Long> avoidUntilNs = new ConcurrentHashMap<>();
 
     /**
-     * @param release gets those whose future is completed and that no request holds any more
+     * Creates a sender.
+     *
+     * @param release receives the messages whose futures are complete and that no request
+     *     references any longer
      */
     Sender(ClientCore core, ProducerOptions options, Consumer<List<PendingSend>> release) {
         this.core = core;
@@ -71,44 +78,46 @@ final class Sender {
                         });
     }
 
-    /** Takes those out whose deadline has passed; false if none is left. */
+    /** Removes the expired messages from a batch. Returns false if none remain. */
     private boolean dropExpired(SendBatch batch) {
         List<PendingSend> expired = new ArrayList<>(0);
-        List<PendingSend> left = new ArrayList<>(batch.sends.size());
+        List<PendingSend> remaining = new ArrayList<>(batch.sends.size());
         for (PendingSend send : batch.sends) {
-            (send.future.isDone() ? expired : left).add(send);
+            (send.future.isDone() ? expired : remaining).add(send);
         }
         if (!expired.isEmpty()) {
-            batch.sends = left;
+            batch.sends = remaining;
             release.accept(expired);
         }
-        return !left.isEmpty();
+        return !remaining.isEmpty();
     }
 
     private void attempt(SendBatch batch, TopicRoute route) {
-        MessageQueue queue = choose(batch, route);
+        MessageQueue queue = selectQueue(batch, route);
         String address = queue == null ? null : route.master(queue.brokerName());
         if (queue == null || address == null) {
-            String what = "no writable broker is available for " + batch.lane.topic;
-            failed(batch, null, new WaystationException(Failure.UNAVAILABLE, what));
+            String message = "no writable broker is available for " + batch.lane.topic;
+            failed(batch, null, new WaystationException(Failure.UNAVAILABLE, message));
             return;
         }
-        long leftMs = 1;
+        long remainingMs = 1;
         long nowNs = System.nanoTime();
         for (PendingSend send : batch.sends) {
             send.attemptStarts();
-            leftMs = Math.max(leftMs, TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - nowNs));
+            remainingMs =
+                    Math.max(remainingMs, TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - nowNs));
         }
-        long timeoutMs = Math.min(leftMs, options.attemptTimeoutMs());
+        long timeoutMs = Math.min(remainingMs, options.attemptTimeoutMs());
         core.brokers()
                 .call(address, SendRequests.of(options.group(), queue, batch.sends), timeoutMs)
-                .whenComplete((response, thrown) -> answered(batch, queue, response, thrown));
+                .whenComplete((response, thrown) -> onResponse(batch, queue, response, thrown));
     }
 
     /**
-     * The queue of the lane; else queues in turn, those of failing brokers left out if possible.
+     * Selects the lane's fixed queue if it has one. Otherwise selects round-robin, and skips
+     * recently failed brokers if possible.
      */
-    private @Nullable MessageQueue choose(SendBatch batch, TopicRoute route) {
+    private @Nullable MessageQueue selectQueue(SendBatch batch, TopicRoute route) {
         MessageQueue fixed = batch.lane.queue;
         if (fixed != null) {
             return fixed;
@@ -117,7 +126,7 @@ final class Sender {
         if (queues.isEmpty()) {
             return null;
         }
-        int start = turn.getAndIncrement() & Integer.MAX_VALUE;
+        int start = roundRobin.getAndIncrement() & Integer.MAX_VALUE;
         for (int i = 0; i < queues.size(); i++) {
             MessageQueue queue = queues.get((start + i) % queues.size());
             if (!queue.brokerName().equals(batch.failedBroker) && !isAvoided(queue.brokerName())) {
@@ -135,7 +144,7 @@ final class Sender {
         return until != null && until - System.nanoTime() > 0;
     }
 
-    private void answered(
+    private void onResponse(
             SendBatch batch,
             MessageQueue queue,
             @Nullable RemotingCommand response,
@@ -175,13 +184,14 @@ final class Sender {
 
     private void stored(
             SendBatch batch,
-            MessageQueue asked,
+            MessageQueue requested,
             SendReceipt.Safety safety,
             SendResponseHeader header) {
         MessageQueue queue =
-                header.queueId() == asked.queueId()
-                        ? asked
-                        : new MessageQueue(asked.topic(), asked.brokerName(), header.queueId());
+                header.queueId() == requested.queueId()
+                        ? requested
+                        : new MessageQueue(
+                                requested.topic(), requested.brokerName(), header.queueId());
         List<PendingSend> sends = batch.sends;
         List<SendReceipt> receipts = new ArrayList<>(sends.size());
         String ids = header.messageId();
@@ -192,14 +202,14 @@ final class Sender {
             String id = ids.substring(Math.min(from, end), end);
             long offset = header.queueOffset() + i;
             receipts.add(sends.get(i).receipt(id, queue, offset, safety, header.recallHandle()));
-            // A server that stored the batch as one message gives one id for all.
+            // A server that stores the batch as one message returns a single id for all messages.
             from = comma < 0 ? from : comma + 1;
         }
         batch.lane.finished(batch);
         complete(sends, receipts);
-        TopicRoute route = core.routes().cached(asked.topic());
+        TopicRoute route = core.routes().cached(requested.topic());
         if (route != null && route.provisional()) {
-            core.routes().renew(asked.topic());
+            core.routes().refreshAfterFailure(requested.topic());
         }
     }
 
@@ -213,18 +223,21 @@ final class Sender {
                 });
     }
 
-    /** Completes futures on the thread that is right for them, then gives their room back. */
+    /**
+     * Completes the futures, on a callback thread unless all sends are synchronous, and then
+     * releases their buffer space.
+     */
     private void settle(List<PendingSend> sends, Runnable completion) {
-        boolean direct = true;
+        boolean synchronous = true;
         for (PendingSend send : sends) {
-            direct &= send.direct;
+            synchronous &= send.synchronous;
         }
         Runnable both =
                 () -> {
                     completion.run();
                     release.accept(sends);
                 };
-        if (direct) {
+        if (synchronous) {
             both.run();
         } else {
             core.callback(both);
@@ -240,11 +253,12 @@ final class Sender {
             send.attemptFailed(failure);
         }
         if (failure.failure() == Failure.REFUSED
-                && !isElsewhere(failure)
+                && !mayBeStaleRoute(failure)
                 && batch.sends.size() > 1) {
-            // One of them is bad, perhaps: the others need not suffer for it.
-            batch.lane.again(batch);
-        } else if (isRetried(batch, failure)) {
+            // One invalid message may have caused the refusal, so each message is retried
+            // individually.
+            batch.lane.requeueUnbatched(batch);
+        } else if (shouldRetry(batch, failure)) {
             retry(batch, queue, failure);
         } else {
             batch.lane.finished(batch);
@@ -253,7 +267,7 @@ final class Sender {
         }
     }
 
-    private boolean isRetried(SendBatch batch, WaystationException failure) {
+    private boolean shouldRetry(SendBatch batch, WaystationException failure) {
         switch (failure.failure()) {
             case UNAVAILABLE:
             case OVERLOADED:
@@ -261,14 +275,17 @@ final class Sender {
             case UNCERTAIN:
                 return options.resendUncertain() && !core.isClosed();
             default:
-                return isElsewhere(failure)
-                        && batch.attempts < ATTEMPTS_TO_FIND
+                return mayBeStaleRoute(failure)
+                        && batch.attempts < STALE_ROUTE_ATTEMPTS_MAX
                         && !core.isClosed();
         }
     }
 
-    /** Perhaps the topic is, or may be written, where a newer route leads. */
-    private static boolean isElsewhere(WaystationException failure) {
+    /**
+     * Returns whether a newer route might lead to a broker on which the topic exists and is
+     * writable.
+     */
+    private static boolean mayBeStaleRoute(WaystationException failure) {
         return failure.failure() == Failure.NOT_FOUND
                 || failure.responseCode() == ResponseCode.NO_PERMISSION;
     }
@@ -280,13 +297,15 @@ final class Sender {
             TopicRoute route = core.routes().cached(batch.lane.topic);
             String address = route == null ? null : route.master(queue.brokerName());
             if (failure.responseCode() == ResponseCode.GO_AWAY && address != null) {
-                core.brokers().drop(address);
+                core.brokers().disconnect(address);
             }
         }
         boolean isBusy = failure.failure() == Failure.OVERLOADED;
         long maxMs = isBusy ? BUSY_BACKOFF_MS_MAX : ClientCore.BACKOFF_MS_MAX;
         long pauseMs = ClientCore.backoffMs(batch.attempts, maxMs);
-        core.later(() -> core.routes().renew(batch.lane.topic), pauseMs - ROUTE_MS);
-        core.later(() -> send(batch), pauseMs);
+        core.schedule(
+                () -> core.routes().refreshAfterFailure(batch.lane.topic),
+                pauseMs - ROUTE_REFRESH_LEAD_MS);
+        core.schedule(() -> send(batch), pauseMs);
     }
 }

@@ -13,13 +13,15 @@ public final class Settings<T> {
     private final Map<String, Table<T>> byMaster;
     private final Map<String, T> all = new LinkedHashMap<>();
 
-    /** What one master has. */
+    /** The versioned settings of one master. */
     static final class Table<T> {
         final long version;
         final Map<String, T> entries;
 
         /**
-         * @param version negative: it tells none
+         * Creates a table.
+         *
+         * @param version negative if the master reports no version
          */
         Table(long version, Map<String, T> entries) {
             this.version = version;
@@ -37,7 +39,7 @@ public final class Settings<T> {
         return new Settings<>(Collections.emptyMap());
     }
 
-    /** By name; where brokers differ, those of the first. */
+    /** Returns the settings by name. If brokers disagree, the first broker's settings are used. */
     public Map<String, T> all() {
         return Collections.unmodifiableMap(all);
     }
@@ -46,8 +48,8 @@ public final class Settings<T> {
         return byMaster.getOrDefault(master, new Table<>(-1, Collections.emptyMap()));
     }
 
-    /** Whether these are the tables that it was made of. */
-    boolean isOf(Map<String, Table<T>> tables) {
+    /** Returns whether this snapshot consists of exactly the given tables. */
+    boolean consistsOf(Map<String, Table<T>> tables) {
         return byMaster.equals(tables);
     }
 }

@@ -1,6 +1,9 @@
 package io.waystation.client;
 
-/** Where a group begins in a queue for which it has no offset yet. Immutable. */
+/**
+ * The position at which a consumer group starts in a queue for which it has no committed offset.
+ * Immutable.
+ */
 public final class StartFrom {
 
     private static final long NO_TIME = -1;
@@ -27,7 +30,7 @@ public final class StartFrom {
     }
 
     /**
-     * At the first message stored at or after that time.
+     * Starts at the first message stored at or after the given time.
      *
      * @param epochMs not negative
      */
@@ -42,7 +45,7 @@ public final class StartFrom {
         return wireName;
     }
 
-    /** Epoch ms, negative if it is no time. */
+    /** Returns the start time in epoch ms, or a negative value if the start is not a timestamp. */
     long timeMs() {
         return timeMs;
     }

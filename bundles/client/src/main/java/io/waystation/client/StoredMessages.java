@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Finds messages that brokers have stored, for {@link Admin}. Any thread. */
+/** Looks up and republishes stored messages for {@link Admin}. Thread-safe. */
 final class StoredMessages {
 
     private static final int COPIES_MAX = 32;
@@ -38,10 +38,10 @@ final class StoredMessages {
         WaystationException last = null;
         for (String address : admin.masters()) {
             try {
-                return admin.ask(
+                return admin.invoke(
                         address,
                         request(RequestCode.VIEW_MESSAGE_BY_ID).add("offset", id.physicalOffset()),
-                        answer -> only(messages(answer, ""), brokerMessageId));
+                        response -> selectById(messages(response, ""), brokerMessageId));
             } catch (WaystationException e) {
                 last = e;
             }
@@ -49,8 +49,12 @@ final class StoredMessages {
         throw last == null ? notFound(brokerMessageId) : last;
     }
 
-    /** Ids say which broker stored it: another's message at the same place is not it. */
-    private static ReceivedMessage only(List<ReceivedMessage> messages, String brokerMessageId) {
+    /**
+     * Selects the message with the given id. The id includes the broker's address, because another
+     * broker may have a different message at the same position.
+     */
+    private static ReceivedMessage selectById(
+            List<ReceivedMessage> messages, String brokerMessageId) {
         for (ReceivedMessage message : messages) {
             if (message.brokerMessageId().equalsIgnoreCase(brokerMessageId)) {
                 return message;
@@ -94,9 +98,9 @@ final class StoredMessages {
                             + queue.topic()
                             + " now");
         }
-        admin.change(
+        admin.update(
                 master,
-                SendRequests.again(
+                SendRequests.republish(
                         ProducerOptions.checkedGroup(group),
                         queue,
                         message,
@@ -108,10 +112,10 @@ final class StoredMessages {
         List<ReceivedMessage> found = new ArrayList<>();
         Map<String, String> masters = admin.await(core.routes().refresh(topic)).masters();
         for (Map.Entry<String, String> master : masters.entrySet()) {
-            List<ReceivedMessage> some =
+            List<ReceivedMessage> matches =
                     Admin.orIfAbsent(
                             () ->
-                                    admin.ask(
+                                    admin.invoke(
                                             master.getValue(),
                                             request(RequestCode.QUERY_MESSAGE)
                                                     .add("topic", topic)
@@ -123,18 +127,21 @@ final class StoredMessages {
                                                     .addIfPresent(
                                                             WaystationRequestCode.HALF_FIELD,
                                                             withHalf ? "1" : null),
-                                            answer -> messages(answer, master.getKey())),
+                                            response -> messages(response, master.getKey())),
                             new ArrayList<>());
-            found.addAll(some);
+            found.addAll(matches);
         }
-        // The index goes by hashes.
+        // The broker's index matches by hash, so collisions must be filtered out.
         found.removeIf(message -> !(unique ? message.id().equals(key) : message.hasKey(key)));
         return found;
     }
 
-    /** Which broker group has them is not in the messages. */
-    private static List<ReceivedMessage> messages(RemotingCommand answer, String brokerName) {
-        return ReceivedMessage.all(
-                answer, view -> new MessageQueue(view.topic(), brokerName, view.queueId()));
+    /**
+     * Decodes the messages of a response. The caller supplies the broker group name because
+     * messages do not contain it.
+     */
+    private static List<ReceivedMessage> messages(RemotingCommand response, String brokerName) {
+        return ReceivedMessage.decodeAll(
+                response, view -> new MessageQueue(view.topic(), brokerName, view.queueId()));
     }
 }

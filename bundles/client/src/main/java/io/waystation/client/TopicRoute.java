@@ -15,12 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Where the queues of a topic are. Immutable. */
+/** The queues of a topic and the addresses of their brokers. Immutable. */
 final class TopicRoute {
 
     private static final Long MASTER = 0L;
 
-    /** The order in which all members of a group count queues: RocketMQ's. */
+    /** RocketMQ's queue order, which all members of a group must use for allocation. */
     static final Comparator<MessageQueue> ORDER =
             Comparator.comparing(MessageQueue::topic)
                     .thenComparing(MessageQueue::brokerName)
@@ -62,8 +62,8 @@ final class TopicRoute {
     }
 
     /**
-     * The route of a topic that its first send will make, from the route of the topic that says
-     * where new ones may be.
+     * Creates the route of a topic that its first send will create, from the route of the
+     * auto-create template topic.
      */
     static TopicRoute provisional(String topic, TopicRouteData template, int queuesMax) {
         return new TopicRoute(topic, template, true, queuesMax);
@@ -76,37 +76,39 @@ final class TopicRoute {
     }
 
     /**
-     * Queues that the topic's permissions allow to write to, whether or not their group has a
-     * master now, in {@link #ORDER}. An ordering key chooses among these: it keeps its queue
-     * through a failover.
+     * Returns the queues with write permission in {@link #ORDER}, even if their group currently has
+     * no master. An ordering key selects from this list, so it keeps its queue during a failover.
      */
     List<MessageQueue> permitted() {
         return Collections.unmodifiableList(permitted);
     }
 
-    /** Of the permitted queues those that can be written to now, in {@link #ORDER}. */
+    /** Returns the queues that have write permission and a master, in {@link #ORDER}. */
     List<MessageQueue> writable() {
         return Collections.unmodifiableList(writable);
     }
 
-    /** Queues that can be read from, in {@link #ORDER}. */
+    /** Returns the queues with read permission, in {@link #ORDER}. */
     List<MessageQueue> readable() {
         return Collections.unmodifiableList(readable);
     }
 
-    /** True: the topic does not exist yet. */
+    /** Returns true if the topic does not exist yet. */
     boolean provisional() {
         return provisional;
     }
 
-    /** The master's address, or null if the group has none now. */
+    /** Returns the master's address, or null if the group currently has no master. */
     @Nullable String master(String brokerName) {
         BrokerData broker = brokers.get(brokerName);
         return broker == null ? null : broker.addresses().get(MASTER);
     }
 
-    /** Where a queue can be read: the master, else any slave; null if there is neither. */
-    @Nullable String reader(String brokerName) {
+    /**
+     * Returns the address to read from: the master's, otherwise any slave's, or null if there is
+     * neither.
+     */
+    @Nullable String readAddress(String brokerName) {
         String master = master(brokerName);
         BrokerData broker = brokers.get(brokerName);
         if (master != null || broker == null) {
@@ -115,7 +117,7 @@ final class TopicRoute {
         return broker.addresses().values().stream().findFirst().orElse(null);
     }
 
-    /** Masters, by the name of their group. */
+    /** Returns the master addresses by broker group name. */
     Map<String, String> masters() {
         Map<String, String> masters = new LinkedHashMap<>();
         for (String name : brokers.keySet()) {
@@ -127,7 +129,7 @@ final class TopicRoute {
         return masters;
     }
 
-    /** Every address of every group. */
+    /** Returns the addresses of all replicas of all broker groups. */
     Collection<String> addresses() {
         List<String> all = new ArrayList<>();
         brokers.values().forEach(broker -> all.addAll(broker.addresses().values()));

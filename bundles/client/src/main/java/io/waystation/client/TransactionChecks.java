@@ -15,15 +15,17 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What brokers ask a producer group about its transactions: the listener is asked on threads of its
- * own, and the answer goes back on the connection that the question came on.
+ * Handles the brokers' transaction checks for a producer group. The listener runs on dedicated
+ * threads, and the outcome is sent on the connection on which the check arrived.
  */
 final class TransactionChecks implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 
-    /** Questions that wait; the broker repeats what is beyond. */
-    private static final int WAITING_MAX = 2_000;
+    /**
+     * The maximum number of queued checks. Further checks are dropped, and the broker repeats them.
+     */
+    private static final int QUEUED_CHECKS_MAX = 2_000;
 
     private static final int THREADS = 2;
     private static final int IDLE_S = 10;
@@ -43,47 +45,48 @@ final class TransactionChecks implements AutoCloseable {
                         THREADS,
                         IDLE_S,
                         TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(WAITING_MAX),
-                        ClientCore.threads("waystation-check-" + group),
+                        new LinkedBlockingQueue<>(QUEUED_CHECKS_MAX),
+                        ClientCore.threadFactory("waystation-check-" + group),
                         new ThreadPoolExecutor.DiscardPolicy());
         threads.allowCoreThreadTimeOut(true);
-        core.membership().answerChecks(group, this);
+        core.membership().registerChecks(group, this);
     }
 
-    /** On an I/O thread. */
-    void asked(RemotingChannel channel, RemotingCommand question, StoredMessage message) {
+    /** Queues a transaction check. Called on an I/O thread. */
+    void onCheck(RemotingChannel channel, RemotingCommand check, StoredMessage message) {
         MessageQueue queue =
                 new MessageQueue(
                         message.topic(),
-                        String.valueOf(question.optionalText("bname")),
+                        String.valueOf(check.optionalText("bname")),
                         message.queueId());
         ReceivedMessage half = new ReceivedMessage(message, queue);
-        RemotingCommand answer =
+        RemotingCommand endRequest =
                 RemotingCommand.request(RequestCode.END_TRANSACTION, Serialization.BINARY)
                         .add("topic", message.topic())
                         .add("producerGroup", group)
-                        .add("tranStateTableOffset", question.requiredLong("tranStateTableOffset"))
-                        .add("commitLogOffset", question.requiredLong("commitLogOffset"))
+                        .add("tranStateTableOffset", check.requiredLong("tranStateTableOffset"))
+                        .add("commitLogOffset", check.requiredLong("commitLogOffset"))
                         .add("fromTransactionCheck", true)
                         .add("msgId", half.id())
                         .add("transactionId", half.id())
                         .add("bname", queue.brokerName());
-        threads.execute(() -> answer(channel, answer, half));
+        threads.execute(() -> reportOutcome(channel, endRequest, half));
     }
 
-    private void answer(RemotingChannel channel, RemotingCommand answer, ReceivedMessage half) {
+    private void reportOutcome(
+            RemotingChannel channel, RemotingCommand endRequest, ReceivedMessage half) {
         TransactionOutcome outcome = TransactionOutcome.UNKNOWN;
         try {
             outcome = listener.check(half);
         } catch (Exception e) {
             LOG.warn("failed to report the transaction outcome of {}", half, e);
         }
-        channel.sendOneWay(answer.add("commitOrRollback", outcome.wireCode()));
+        channel.sendOneWay(endRequest.add("commitOrRollback", outcome.wireCode()));
     }
 
     @Override
     public void close() {
-        core.membership().answerNoChecks(group);
+        core.membership().unregisterChecks(group);
         threads.shutdownNow();
     }
 }

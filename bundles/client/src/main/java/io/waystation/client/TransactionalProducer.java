@@ -33,7 +33,7 @@ public final class TransactionalProducer implements AutoCloseable {
         calls = new MasterCalls(core);
         checks = new TransactionChecks(core, group, listener);
         producer = new Producer(core, options);
-        core.opened(this);
+        core.register(this);
         core.membership().heartbeat();
     }
 
@@ -62,7 +62,8 @@ public final class TransactionalProducer implements AutoCloseable {
         }
         try {
             Failures.await(
-                    calls.untilTaken(half.queue(), () -> end(half, outcome, group), done -> true),
+                    calls.invokeWithRetry(
+                            half.queue(), () -> end(half, outcome, group), done -> true),
                     core.options().awaitMs());
             return true;
         } catch (WaystationException e) {
@@ -93,6 +94,6 @@ public final class TransactionalProducer implements AutoCloseable {
     public void close() {
         checks.close();
         producer.close();
-        core.closed(this);
+        core.unregister(this);
     }
 }

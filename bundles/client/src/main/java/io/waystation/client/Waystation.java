@@ -26,9 +26,10 @@ public final class Waystation implements AutoCloseable {
     }
 
     /**
-     * A producer whose messages become visible with a local transaction.
+     * Creates a producer whose messages become visible when a local transaction commits.
      *
-     * @throws IllegalStateException if this client has one in that group already
+     * @throws IllegalStateException if this client already has a transactional producer in that
+     *     group
      */
     public TransactionalProducer transactionalProducer(
             ProducerOptions options, TransactionListener listener) {
@@ -62,12 +63,12 @@ public final class Waystation implements AutoCloseable {
         return new Puller(core, ProducerOptions.checkedGroup(group));
     }
 
-    /** Administration of topics, groups and messages. */
+    /** Returns an administration client for topics, consumer groups and messages. */
     public Admin admin() {
         return new Admin(core);
     }
 
-    /** Closes its producers and consumers, then its connections and threads. */
+    /** Closes this client's producers and consumers, then its connections and threads. */
     @Override
     public void close() {
         core.close();

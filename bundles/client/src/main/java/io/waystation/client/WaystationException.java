@@ -28,7 +28,7 @@ public final class WaystationException extends RuntimeException {
         return failure;
     }
 
-    /** The server's code (RocketMQ's numbers), or {@link #NO_RESPONSE}. */
+    /** Returns the server's RocketMQ response code, or {@link #NO_RESPONSE}. */
     public int responseCode() {
         return responseCode;
     }

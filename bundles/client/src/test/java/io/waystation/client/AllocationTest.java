@@ -29,21 +29,24 @@ class AllocationTest {
                 List<String> sorted = new ArrayList<>(members);
                 Collections.sort(sorted);
                 for (int i = 0; i < memberCount; i++) {
-                    List<MessageQueue> share = Allocation.average(queues, members, sorted.get(i));
-                    int most = queueCount / memberCount + (i < queueCount % memberCount ? 1 : 0);
-                    assertEquals(most, share.size());
+                    List<MessageQueue> share =
+                            QueueAllocation.average(queues, members, sorted.get(i));
+                    int expectedSize =
+                            queueCount / memberCount + (i < queueCount % memberCount ? 1 : 0);
+                    assertEquals(expectedSize, share.size());
                     all.addAll(share);
                 }
-                // In the order of the members: what the other client's averaging gives, too.
+                // The shares are consecutive in member order, as with RocketMQ's average
+                // allocation.
                 assertEquals(queues, all);
             }
         }
     }
 
     @Test
-    void whoIsNoMemberHasNothing() {
+    void assignsNoQueuesToNonMember() {
         List<MessageQueue> queues = List.of(new MessageQueue("T", "b", 0));
-        assertTrue(Allocation.average(queues, List.of("a"), "b").isEmpty());
-        assertTrue(Allocation.average(queues, List.of(), "b").isEmpty());
+        assertTrue(QueueAllocation.average(queues, List.of("a"), "b").isEmpty());
+        assertTrue(QueueAllocation.average(queues, List.of(), "b").isEmpty());
     }
 }

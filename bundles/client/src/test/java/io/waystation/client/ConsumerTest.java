@@ -63,21 +63,21 @@ class ConsumerTest {
     }
 
     @Test
-    void aQueueThatWasMadeAnewIsConsumedFromItsBeginning() {
+    void consumesRecreatedQueueFromStart() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 10);
             Set<String> bodies = ConcurrentHashMap.newKeySet();
             cluster.client()
                     .consumer(FakeCluster.consumer(GROUP), message -> bodies.add(message.text()));
             awaitCommit(cluster, 10);
-            cluster.broker().makeAnew(QUEUE, List.of("new 0", "new 1"));
+            cluster.broker().recreate(QUEUE, List.of("new 0", "new 1"));
             FakeCluster.await("both new ones", () -> bodies.containsAll(Set.of("new 0", "new 1")));
             awaitCommit(cluster, 2);
         }
     }
 
     @Test
-    void aFailedMessageIsGivenBackAndTheNextGoesOn() {
+    void sendsBackFailedMessageAndContinues() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 10);
             cluster.client()
@@ -96,22 +96,22 @@ class ConsumerTest {
     }
 
     @Test
-    void aDamagedCompressedBodyFailsByItselfAndTheNextGoesOn() {
-        byte[] whole = deflated(new Deflater());
-        byte[] flipped = whole.clone();
-        flipped[whole.length / 2] ^= 4;
+    void corruptCompressedBodyFailsOnlyItsOwnMessage() {
+        byte[] intact = deflated(new Deflater());
+        byte[] flipped = intact.clone();
+        flipped[intact.length / 2] ^= 4;
         Deflater withDictionary = new Deflater();
         withDictionary.setDictionary("compressed".getBytes(StandardCharsets.UTF_8));
         List<byte[]> damaged =
                 List.of(
                         flipped,
-                        Arrays.copyOf(whole, whole.length / 2),
+                        Arrays.copyOf(intact, intact.length / 2),
                         new byte[0],
                         "no zlib at all".getBytes(StandardCharsets.UTF_8),
                         deflated(withDictionary));
         try (FakeCluster cluster = new FakeCluster(1)) {
             damaged.forEach(body -> cluster.broker().put(QUEUE, body, SysFlag.COMPRESSED));
-            cluster.broker().put(QUEUE, whole, SysFlag.COMPRESSED);
+            cluster.broker().put(QUEUE, intact, SysFlag.COMPRESSED);
             List<String> bodies = new CopyOnWriteArrayList<>();
             List<String> failures = new CopyOnWriteArrayList<>();
             cluster.client()
@@ -145,32 +145,32 @@ class ConsumerTest {
     }
 
     @Test
-    void aFailedMessageThatIsNotTakenBackStaysUncommittedAndComesAgain() {
+    void redeliversLocallyWithoutCommitWhenSendBackFails() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().takesBack = false;
+            cluster.broker().acceptsSendBack = false;
             put(cluster, 10);
             AtomicInteger calls = new AtomicInteger();
-            AtomicBoolean well = new AtomicBoolean();
+            AtomicBoolean healthy = new AtomicBoolean();
             cluster.client()
                     .consumer(
                             FakeCluster.consumer(GROUP),
                             message -> {
                                 if (message.text().equals("m3")) {
                                     calls.incrementAndGet();
-                                    if (!well.get()) {
+                                    if (!healthy.get()) {
                                         throw new IllegalStateException("planned");
                                     }
                                 }
                             });
             FakeCluster.await("redelivered", () -> calls.get() >= 3);
             awaitCommit(cluster, 3);
-            well.set(true);
+            healthy.set(true);
             awaitCommit(cluster, 10);
         }
     }
 
     @Test
-    void membersShareTheQueuesAndTakeThemOver() {
+    void rebalancesWhenMembersJoinAndLeave() {
         try (FakeCluster cluster = new FakeCluster(2)) {
             Waystation one = cluster.client();
             Waystation two = cluster.client();
@@ -193,7 +193,7 @@ class ConsumerTest {
     }
 
     @Test
-    void tagsAreComparedThemselvesNotTheirHashes() {
+    void filtersOutTagHashCollisions() {
         assertEquals("Aa".hashCode(), "BB".hashCode());
         try (FakeCluster cluster = new FakeCluster(1)) {
             cluster.broker().put(QUEUE, "wanted", Map.of("TAGS", "Aa"));
@@ -209,7 +209,7 @@ class ConsumerTest {
     }
 
     @Test
-    void orderedMessagesComeOneAfterTheOtherAndAFailedOneFirstAgain() {
+    void orderedConsumerRetriesFailedMessageBeforeNext() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 100);
             List<String> calls = new CopyOnWriteArrayList<>();
@@ -241,7 +241,7 @@ class ConsumerTest {
         }
     }
 
-    /** Long enough that more is pulled meanwhile. */
+    /** Spins long enough for further pulls to complete during the listener call. */
     private static void workForAWhile() {
         long endNs = System.nanoTime() + 500_000;
         while (System.nanoTime() - endNs < 0) {
@@ -250,7 +250,7 @@ class ConsumerTest {
     }
 
     @Test
-    void anOrderedMessageGoesToTheDeadLettersAfterItsLastAttempt() {
+    void deadLettersOrderedMessageAfterLastAttempt() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 3);
             AtomicInteger calls = new AtomicInteger();
@@ -273,7 +273,7 @@ class ConsumerTest {
     @Test
     void anOrderedConsumerReadsNothingWithoutTheLock() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().givesLocks = false;
+            cluster.broker().grantsLocks = false;
             put(cluster, 3);
             AtomicInteger calls = new AtomicInteger();
             Consumer consumer =
@@ -282,12 +282,12 @@ class ConsumerTest {
                                     FakeCluster.consumer(GROUP).ordered(),
                                     message -> calls.incrementAndGet());
             FakeCluster.await("member", () -> !cluster.broker().members.isEmpty());
-            int asked = cluster.routeRequests.get();
+            int routeRequests = cluster.routeRequests.get();
             assertEquals(Set.of(), consumer.assignment());
             assertEquals(0, calls.get());
-            cluster.broker().givesLocks = true;
+            cluster.broker().grantsLocks = true;
             awaitCommit(cluster, 3);
-            assertNotEquals(0, asked);
+            assertNotEquals(0, routeRequests);
             consumer.close();
             assertTrue(cluster.broker().locks.isEmpty() || awaitUnlocked(cluster));
         }
@@ -299,7 +299,7 @@ class ConsumerTest {
     }
 
     @Test
-    void aSlowListenerStopsThePulling() throws InterruptedException {
+    void slowListenerPausesPulling() throws InterruptedException {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 5_000);
             CountDownLatch go = new CountDownLatch(1);
@@ -313,9 +313,9 @@ class ConsumerTest {
                                 go.await();
                             });
             FakeCluster.await("busy", () -> calls.get() == 4);
-            // 64 KiB per queue is the least, at 256 bytes and more per message.
+            // The minimum buffer is 64 KiB per queue, and each message occupies at least 256 bytes.
             int pulledMax = 64 * 1024 / 256 + 10;
-            // The other queues are asked on and on meanwhile.
+            // The other queues are still pulled in the meantime.
             FakeCluster.await("pulls", () -> cluster.broker().emptyPulls.get() > 12);
             assertTrue(cluster.broker().pulledMessages.get() <= pulledMax);
             go.countDown();
@@ -325,7 +325,7 @@ class ConsumerTest {
     }
 
     @Test
-    void broadcastingGivesAllToEachAndCommitsNothing() {
+    void broadcastsToEveryMemberWithoutCommitting() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 20);
             AtomicInteger first = new AtomicInteger();
@@ -348,8 +348,8 @@ class ConsumerTest {
     }
 
     @Test
-    void aBroadcastingMemberGoesOnWhereItStopped(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("offsets");
+    void broadcastingMemberResumesFromSavedOffsets(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("offsets");
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 20);
             AtomicInteger first = new AtomicInteger();
@@ -367,16 +367,16 @@ class ConsumerTest {
                             FakeCluster.consumer(GROUP).broadcasting(file).commitMs(10),
                             message -> second.incrementAndGet());
             FakeCluster.await("the new", () -> second.get() >= 5);
-            FakeCluster.await("kept", () -> kept(file) == 25);
-            assertEquals(5, second.get(), "what it had before came again");
+            FakeCluster.await("kept", () -> savedOffsetSum(file) == 25);
+            assertEquals(5, second.get(), "messages consumed before the restart were redelivered");
             assertTrue(cluster.broker().offsets.isEmpty());
         }
         Files.write(file, Collections.singletonList("something else"));
-        assertThrows(IllegalArgumentException.class, () -> new OwnOffsets(file));
+        assertThrows(IllegalArgumentException.class, () -> new LocalOffsets(file));
     }
 
-    /** The sum of the offsets in the file. */
-    private static long kept(Path file) {
+    /** Returns the sum of the offsets in the file. */
+    private static long savedOffsetSum(Path file) {
         try {
             return Files.readAllLines(file).stream()
                     .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
@@ -387,7 +387,7 @@ class ConsumerTest {
     }
 
     @Test
-    void aCloseWaitsForItsListenerAndCommitsWhatItDid() throws InterruptedException {
+    void closeWaitsForListenerAndCommitsOffsets() throws InterruptedException {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 100);
             CountDownLatch started = new CountDownLatch(1);
@@ -411,7 +411,7 @@ class ConsumerTest {
     }
 
     @Test
-    void aCloseInOrderGivesTheLocksBackThoughMoreIsPulled() {
+    void closingOrderedConsumerReleasesLocksDuringPulls() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 5_000);
             AtomicInteger finished = new AtomicInteger();
@@ -427,7 +427,7 @@ class ConsumerTest {
     }
 
     @Test
-    void oneClientIsInAGroupOnce() {
+    void rejectsSecondConsumerInSameGroup() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Waystation client = cluster.client();
             client.consumer(FakeCluster.consumer(GROUP), message -> {});
@@ -438,7 +438,7 @@ class ConsumerTest {
     }
 
     @Test
-    void aPullerReadsWhereItIsToldAndCommits() {
+    void pullerReadsAtGivenOffsetAndCommits() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster, 10);
             Puller puller = cluster.client().puller(GROUP);

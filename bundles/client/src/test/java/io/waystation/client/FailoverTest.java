@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.client.FakeBroker.Fate;
+import io.waystation.client.FakeBroker.SendBehavior;
 
 import org.junit.jupiter.api.Test;
 
@@ -16,12 +16,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Another broker takes over under the same name, at another address. */
+/** Tests client behavior when a new master takes over a broker group at a different address. */
 class FailoverTest {
 
     private static final Message MESSAGE = Message.of(FakeCluster.TOPIC, "body");
 
-    /** Far above what it takes, far below the client's own timers in these tests. */
+    /**
+     * A timeout far above the expected failover time and far below the client timeouts in these
+     * tests.
+     */
     private static final long PROMPT_NS = TimeUnit.SECONDS.toNanos(170);
 
     private static ClientOptions options(FakeCluster cluster) {
@@ -41,19 +44,21 @@ class FailoverTest {
     }
 
     @Test
-    void aSendGoesToTheNewMasterWhenTheOldOneRefuses() throws Exception {
+    void sendFailsOverWhenOldMasterRefuses() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client(options(cluster)).producer(producer());
             producer.send(MESSAGE);
-            cluster.broker().fate = header -> Fate.NOT_MASTER;
+            cluster.broker().sendBehavior = header -> SendBehavior.NOT_MASTER;
             CompletableFuture<SendReceipt> send = producer.sendAsync(MESSAGE);
-            int asked = cluster.broker().sendRequests.get();
-            FakeCluster.await("tries", () -> cluster.broker().sendRequests.get() > asked + 3);
+            int requestsBefore = cluster.broker().sendRequests.get();
+            FakeCluster.await(
+                    "tries", () -> cluster.broker().sendRequests.get() > requestsBefore + 3);
             assertFalse(send.isDone());
-            // Else a request may be under way when the connection to the old one is closed.
+            // Without this step, a request could be in flight when the old master's connection
+            // closes.
             cluster.withoutMasters(true);
             awaitRoutes(cluster);
-            FakeBroker next = cluster.takeOver();
+            FakeBroker next = cluster.failOver();
             cluster.withoutMasters(false);
             awaitPrompt(send);
             assertEquals(1, next.stored.size());
@@ -62,24 +67,24 @@ class FailoverTest {
     }
 
     @Test
-    void aSendGoesToTheNewMasterWhenTheOldOneIsGone() throws Exception {
+    void sendFailsOverWhenOldMasterStops() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client(options(cluster)).producer(producer());
             producer.send(MESSAGE);
-            int asked = cluster.routeRequests.get();
+            int requestsBefore = cluster.routeRequests.get();
             cluster.broker().close();
-            // Nothing is sent: the lost connection alone has the route asked for.
-            FakeCluster.await("route", () -> cluster.routeRequests.get() > asked);
+            // The lost connection triggers a route refresh even though nothing is sent.
+            FakeCluster.await("route", () -> cluster.routeRequests.get() > requestsBefore);
             CompletableFuture<SendReceipt> send = producer.sendAsync(MESSAGE);
-            FakeCluster.await("tries", () -> cluster.routeRequests.get() > asked + 3);
+            FakeCluster.await("tries", () -> cluster.routeRequests.get() > requestsBefore + 3);
             assertFalse(send.isDone());
-            cluster.takeOver();
+            cluster.failOver();
             awaitPrompt(send);
         }
     }
 
     @Test
-    void whatANameServerTellsCountsAtOnce() throws Exception {
+    void appliesPushedRouteChangeImmediately() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Waystation client = cluster.client(options(cluster));
             Producer producer = client.producer(producer());
@@ -105,14 +110,14 @@ class FailoverTest {
     }
 
     @Test
-    void aNameServerThatKnowsOnlyTheOldMasterIsNotAskedForEver() throws Exception {
-        try (FakeCluster cutOff = new FakeCluster(1);
+    void switchesAwayFromNameServerWithStaleRoute() throws Exception {
+        try (FakeCluster partitioned = new FakeCluster(1);
                 FakeCluster cluster = new FakeCluster(1)) {
-            cutOff.broker().fate = header -> Fate.NOT_MASTER;
-            String both = cutOff.nameServer() + ";" + cluster.nameServer();
+            partitioned.broker().sendBehavior = header -> SendBehavior.NOT_MASTER;
+            String both = partitioned.nameServer() + ";" + cluster.nameServer();
             int clients = 8;
             for (int i = 0; i < clients; i++) {
-                // Which one a client asks first is up to chance.
+                // Each client picks its first name server at random.
                 Waystation client = cluster.client(ClientOptions.of(both).routeRefreshMs(100_000));
                 client.producer(producer()).sendAsync(MESSAGE).get(PROMPT_NS, TimeUnit.NANOSECONDS);
             }
@@ -121,39 +126,40 @@ class FailoverTest {
     }
 
     @Test
-    void theFirstSendToATopicGoesToTheNewMasterToo() throws Exception {
+    void sendToAutoCreatedTopicFailsOver() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.makesTopics = true;
-            cluster.broker().fate = header -> Fate.NOT_MASTER;
+            cluster.autoCreatesTopics = true;
+            cluster.broker().sendBehavior = header -> SendBehavior.NOT_MASTER;
             Producer producer = cluster.client(options(cluster)).producer(producer());
             CompletableFuture<SendReceipt> send = producer.sendAsync(Message.of("new", "body"));
             FakeCluster.await("tries", () -> cluster.broker().sendRequests.get() > 3);
-            cluster.takeOver();
+            cluster.failOver();
             awaitPrompt(send);
         }
     }
 
     @Test
-    void nothingWaitsForABrokerThatHangsWhenItIsInNoRouteAnyMore() throws Exception {
+    void retriesWhenHungBrokerLeavesRoute() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer =
                     cluster.client(options(cluster).routeRefreshMs(100)).producer(producer());
             producer.send(MESSAGE);
-            cluster.broker().fate = header -> Fate.HANG;
+            cluster.broker().sendBehavior = header -> SendBehavior.HANG;
             CompletableFuture<SendReceipt> send = producer.sendAsync(MESSAGE);
             FakeCluster.await("sent", () -> cluster.broker().sendRequests.get() == 2);
-            cluster.takeOver();
+            cluster.failOver();
             awaitPrompt(send);
             assertTrue(send.join().resent());
         }
     }
 
     @Test
-    void orderedSendsKeepTheirOrderThroughATakeOver() throws Exception {
+    void orderedSendsKeepOrderDuringFailover() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client(options(cluster)).producer(producer());
             FakeBroker old = cluster.broker();
-            old.fate = header -> old.stored.size() < 10 ? Fate.STORE : Fate.NOT_MASTER;
+            old.sendBehavior =
+                    header -> old.stored.size() < 10 ? SendBehavior.STORE : SendBehavior.NOT_MASTER;
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 sends.add(
@@ -161,7 +167,7 @@ class FailoverTest {
                                 Message.of(FakeCluster.TOPIC, "m" + i).withOrderingKey("key")));
             }
             FakeCluster.await("refused", () -> old.stored.size() >= 10);
-            FakeBroker next = cluster.takeOver();
+            FakeBroker next = cluster.failOver();
             for (CompletableFuture<SendReceipt> send : sends) {
                 send.get(PROMPT_NS, TimeUnit.NANOSECONDS);
             }
@@ -175,8 +181,8 @@ class FailoverTest {
     }
 
     private static void awaitRoutes(FakeCluster cluster) {
-        int asked = cluster.routeRequests.get();
-        FakeCluster.await("routes", () -> cluster.routeRequests.get() > asked + 3);
+        int requestsBefore = cluster.routeRequests.get();
+        FakeCluster.await("routes", () -> cluster.routeRequests.get() > requestsBefore + 3);
     }
 
     @Test
@@ -187,35 +193,38 @@ class FailoverTest {
                     cluster.client(options(cluster).routeRefreshMs(20)).producer(producer());
             SendReceipt first = producer.send(message);
             cluster.withoutMasters(true);
-            cluster.brokers.forEach(broker -> broker.fate = header -> Fate.NOT_MASTER);
+            cluster.brokers.forEach(
+                    broker -> broker.sendBehavior = header -> SendBehavior.NOT_MASTER);
             awaitRoutes(cluster);
             CompletableFuture<SendReceipt> send = producer.sendAsync(message);
             awaitRoutes(cluster);
             assertFalse(send.isDone());
-            cluster.brokers.forEach(broker -> broker.fate = header -> Fate.STORE);
+            cluster.brokers.forEach(broker -> broker.sendBehavior = header -> SendBehavior.STORE);
             cluster.withoutMasters(false);
             assertEquals(first.queue(), send.get(PROMPT_NS, TimeUnit.NANOSECONDS).queue());
         }
     }
 
     @Test
-    void aNameServerThatHangsCostsOneConnectTimeout() throws Exception {
+    void hungNameServerDelaysOnlyOneRequest() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
                 ServerSocket hanging = new ServerSocket()) {
             hanging.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            String silent = "127.0.0.1:" + hanging.getLocalPort();
+            String unresponsive = "127.0.0.1:" + hanging.getLocalPort();
             ClientOptions options =
-                    ClientOptions.of(silent + ";" + cluster.nameServer())
+                    ClientOptions.of(unresponsive + ";" + cluster.nameServer())
                             .connectTimeoutMs(5_000)
                             .callTimeoutMs(600_000);
             try (ClientCore core = new ClientCore(options)) {
-                long beganNs = System.nanoTime();
+                long startNs = System.nanoTime();
                 for (int i = 0; i < 200; i++) {
                     core.nameServers()
                             .route(FakeCluster.TOPIC)
                             .get(PROMPT_NS, TimeUnit.NANOSECONDS);
                 }
-                assertTrue(System.nanoTime() - beganNs < PROMPT_NS, "asked again and again");
+                assertTrue(
+                        System.nanoTime() - startNs < PROMPT_NS,
+                        "the unresponsive name server was tried repeatedly");
             }
         }
     }

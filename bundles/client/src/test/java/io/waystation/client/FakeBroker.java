@@ -47,23 +47,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * A broker on the server end of the wire that keeps messages in memory and fails as its test says.
+ * A broker that serves the wire protocol, stores messages in memory and injects the failures that a
+ * test selects.
  */
 final class FakeBroker implements AutoCloseable {
 
-    /** What becomes of a send. */
-    enum Fate {
+    /** The way in which the broker handles a send. */
+    enum SendBehavior {
         STORE,
-        /** Nothing is stored, nothing answered, until the test lets go: {@link #cut}. */
+        /**
+         * Neither stores the message nor responds, until the test calls {@link
+         * #closeHungConnections}.
+         */
         HANG,
-        /** Stored, and the connection is closed instead of an answer. */
+        /** Stores the message and closes the connection without responding. */
         STORE_AND_CUT,
-        /** Stored, and answered as by a master that goes before it knows. */
+        /**
+         * Stores the message and reports an unknown outcome, like a master that steps down before
+         * the commit.
+         */
         STORE_AND_DOUBT,
         BUSY,
-        /** As of a broker that is not the master any more. */
+        /** Refuses the send like a broker that is no longer the master. */
         NOT_MASTER,
-        /** As where the topic may not be written to any more. */
+        /** Refuses the send as if the topic were no longer writable. */
         FORBIDDEN,
         ILLEGAL
     }
@@ -81,9 +88,9 @@ final class FakeBroker implements AutoCloseable {
     final Set<RemotingChannel> connected = ConcurrentHashMap.newKeySet();
     final Set<String> members = ConcurrentHashMap.newKeySet();
     final Map<String, String> locks = new ConcurrentHashMap<>();
-    volatile Function<SendRequestHeader, Fate> fate = header -> Fate.STORE;
-    volatile boolean takesBack = true;
-    volatile boolean givesLocks = true;
+    volatile Function<SendRequestHeader, SendBehavior> sendBehavior = header -> SendBehavior.STORE;
+    volatile boolean acceptsSendBack = true;
+    volatile boolean grantsLocks = true;
     private final Set<RemotingChannel> hanging = ConcurrentHashMap.newKeySet();
     final FakePops pops = new FakePops(this);
     final FakeTransactions transactions = new FakeTransactions(this);
@@ -130,8 +137,8 @@ final class FakeBroker implements AutoCloseable {
 
     private void send(RemotingChannel channel, RemotingCommand request) {
         SendRequestHeader header = SendRequestHeader.decode(request);
-        Fate chosen = fate.apply(header);
-        if (chosen == Fate.HANG) {
+        SendBehavior chosen = sendBehavior.apply(header);
+        if (chosen == SendBehavior.HANG) {
             hanging.add(channel);
         }
         sendRequests.incrementAndGet();
@@ -159,7 +166,7 @@ final class FakeBroker implements AutoCloseable {
     }
 
     /** Closes the connections on which a send hangs. */
-    void cut() {
+    void closeHungConnections() {
         hanging.forEach(RemotingChannel::close);
         hanging.clear();
     }
@@ -181,7 +188,7 @@ final class FakeBroker implements AutoCloseable {
         return SendResponseHeader.write(request.response(0), joined, header.queueId(), first, null);
     }
 
-    /** Puts a message where a test wants it. */
+    /** Stores a message directly in a queue. */
     synchronized void put(MessageQueue queue, String body, Map<String, String> properties) {
         store(
                 queue,
@@ -189,7 +196,7 @@ final class FakeBroker implements AutoCloseable {
                 MessageProperties.ofMap(properties));
     }
 
-    /** Puts a body as it is stored, flagged as the producer would have. */
+    /** Stores a raw body with the system flags that a producer would have set. */
     synchronized void put(MessageQueue queue, byte[] body, int sysFlag) {
         store(queue, ByteBuffer.wrap(body), MessageProperties.ofMap(Map.of()), sysFlag);
     }
@@ -225,8 +232,8 @@ final class FakeBroker implements AutoCloseable {
         return OffsetMessageId.encode(host, stored.size());
     }
 
-    /** Its topic was deleted, and is there again with other messages. */
-    synchronized void makeAnew(MessageQueue queue, List<String> bodies) {
+    /** Replaces a queue's messages, as if its topic had been deleted and recreated. */
+    synchronized void recreate(MessageQueue queue, List<String> bodies) {
         queue(queue).clear();
         bodies.forEach(body -> put(queue, body, Map.of()));
     }
@@ -243,10 +250,11 @@ final class FakeBroker implements AutoCloseable {
 
     private void pull(RemotingChannel channel, RemotingCommand request) {
         PullRequestHeader header = PullRequestHeader.decode(request);
-        channel.respond(found(request, header));
+        channel.respond(pullResponse(request, header));
     }
 
-    private synchronized RemotingCommand found(RemotingCommand request, PullRequestHeader header) {
+    private synchronized RemotingCommand pullResponse(
+            RemotingCommand request, PullRequestHeader header) {
         List<byte[]> log = queue(new MessageQueue(header.topic(), name, header.queueId()));
         int from = (int) header.queueOffset();
         int to = Math.min(log.size(), from + header.maxMsgNums());
@@ -327,29 +335,31 @@ final class FakeBroker implements AutoCloseable {
     }
 
     private void lock(RemotingChannel channel, RemotingCommand request) {
-        LockBatchRequest asked = LockBatchRequest.decode(request.bodyBytes());
-        Set<MessageQueue> given = new LinkedHashSet<>();
-        for (MessageQueue queue : asked.queues()) {
+        LockBatchRequest lockRequest = LockBatchRequest.decode(request.bodyBytes());
+        Set<MessageQueue> granted = new LinkedHashSet<>();
+        for (MessageQueue queue : lockRequest.queues()) {
             String owner =
-                    givesLocks
-                            ? locks.computeIfAbsent(queue.toString(), q -> asked.clientId())
+                    grantsLocks
+                            ? locks.computeIfAbsent(queue.toString(), q -> lockRequest.clientId())
                             : "";
-            if (asked.clientId().equals(owner)) {
-                given.add(queue);
+            if (lockRequest.clientId().equals(owner)) {
+                granted.add(queue);
             }
         }
-        channel.respond(request.response(0).withBody(new LockBatchResponse(given).encode()));
+        channel.respond(request.response(0).withBody(new LockBatchResponse(granted).encode()));
     }
 
     private void unlock(RemotingChannel channel, RemotingCommand request) {
-        LockBatchRequest asked = LockBatchRequest.decode(request.bodyBytes());
-        asked.queues().forEach(queue -> locks.remove(queue.toString(), asked.clientId()));
+        LockBatchRequest lockRequest = LockBatchRequest.decode(request.bodyBytes());
+        lockRequest
+                .queues()
+                .forEach(queue -> locks.remove(queue.toString(), lockRequest.clientId()));
         channel.respond(request.response(0));
     }
 
     private void sendBack(RemotingChannel channel, RemotingCommand request) {
         sentBack.add(SendBackRequestHeader.decode(request));
-        if (!takesBack) {
+        if (!acceptsSendBack) {
             throw new WireException(ResponseCode.SYSTEM_ERROR, "not taken back");
         }
         channel.respond(request.response(0));

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** A name server and its brokers on the server end of the wire, and clients of them. */
+/** A fake name server with {@link FakeBroker}s, and a factory for clients that connect to them. */
 final class FakeCluster implements AutoCloseable {
 
     static final String TOPIC = "T";
@@ -47,8 +47,11 @@ final class FakeCluster implements AutoCloseable {
     private final Set<RemotingChannel> watchers = ConcurrentHashMap.newKeySet();
     private volatile boolean isWithoutMasters;
 
-    /** Whether a send may make a topic: the others have no route before that, or after. */
-    volatile boolean makesTopics;
+    /**
+     * Enables the route of the auto-create template topic. An auto-created topic never gets a route
+     * of its own.
+     */
+    volatile boolean autoCreatesTopics;
 
     FakeCluster(int brokerCount) {
         for (int i = 0; i < brokerCount; i++) {
@@ -79,7 +82,7 @@ final class FakeCluster implements AutoCloseable {
         boolean known =
                 topic.equals(TOPIC)
                         || topic.startsWith(Names.RETRY_PREFIX)
-                        || (makesTopics && topic.equals(Names.AUTO_CREATE_TOPIC));
+                        || (autoCreatesTopics && topic.equals(Names.AUTO_CREATE_TOPIC));
         if (!known) {
             channel.respond(request.response(ResponseCode.TOPIC_NOT_EXIST, "no " + topic));
             return;
@@ -107,7 +110,7 @@ final class FakeCluster implements AutoCloseable {
         return masters;
     }
 
-    /** From now on the routes lead to one more broker, and clients are told so. */
+    /** Adds a broker to the routes and notifies the watching clients. */
     FakeBroker addBroker() {
         FakeBroker added = new FakeBroker("broker-" + (char) ('a' + brokers.size()), threads);
         brokers.add(added);
@@ -118,15 +121,17 @@ final class FakeCluster implements AutoCloseable {
         return added;
     }
 
-    /** From now on the routes lead to another broker, at another address, in place of the first. */
-    FakeBroker takeOver() {
+    /**
+     * Replaces the first broker in the routes with a new one of the same name at another address.
+     */
+    FakeBroker failOver() {
         FakeBroker next = new FakeBroker(broker().name, threads);
         replaced.add(broker());
         brokers.set(0, next);
         return next;
     }
 
-    /** From now on the routes call all brokers slaves, or masters again. */
+    /** Sets whether the routes list all brokers as slaves instead of masters. */
     void withoutMasters(boolean without) {
         isWithoutMasters = without;
     }
@@ -139,13 +144,13 @@ final class FakeCluster implements AutoCloseable {
         return "127.0.0.1:" + nameServer.address().getPort();
     }
 
-    /** Of a client that gives no answer up while the machine stands still. */
+    /** Creates a client with timeouts long enough to survive a stalled machine. */
     Waystation client() {
-        int patienceMs = (int) TimeUnit.SECONDS.toMillis(WAIT_S);
+        int timeoutMs = (int) TimeUnit.SECONDS.toMillis(WAIT_S);
         return client(
                 ClientOptions.of(nameServer())
-                        .connectTimeoutMs(patienceMs)
-                        .callTimeoutMs(patienceMs));
+                        .connectTimeoutMs(timeoutMs)
+                        .callTimeoutMs(timeoutMs));
     }
 
     Waystation client(ClientOptions options) {
@@ -168,13 +173,13 @@ final class FakeCluster implements AutoCloseable {
                 .threads(4);
     }
 
-    static void await(String what, BooleanSupplier condition) {
+    static void await(String description, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("not in time: " + what);
+                throw new AssertionError("not in time: " + description);
             }
-            // The processor is for those who are waited for.
+            // Parking leaves the CPU to the threads that the test waits for.
             LockSupport.parkNanos(POLL_NS);
         }
     }

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What a {@link FakeBroker} gives out by POP, for one group. Time passes when a test says so:
- * {@link #expire}.
+ * The POP state of a {@link FakeBroker} for one consumer group. Invisibility periods end only when
+ * a test calls {@link #expire}.
  */
 final class FakePops {
 
@@ -36,10 +36,10 @@ final class FakePops {
     private final FakeBroker broker;
     private final Map<MessageQueue, Integer> next = new HashMap<>();
 
-    /** Given out, by topic, queue, offset and the time in the receipt. */
-    private final Map<String, byte[]> open = new HashMap<>();
+    /** The unacknowledged messages, keyed by topic, queue, offset and pop time. */
+    private final Map<String, byte[]> unacknowledged = new HashMap<>();
 
-    private final ArrayDeque<byte[]> returned = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> expired = new ArrayDeque<>();
     private long nowMs = 1_000;
 
     FakePops(FakeBroker broker) {
@@ -53,14 +53,14 @@ final class FakePops {
                 .on(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, this::change);
     }
 
-    synchronized int openCount() {
-        return open.size();
+    synchronized int unacknowledgedCount() {
+        return unacknowledged.size();
     }
 
-    /** All that is out comes again, from the retry topic. */
+    /** Expires all unacknowledged messages, so that they are redelivered from the retry topic. */
     synchronized void expire() {
-        returned.addAll(open.values());
-        open.clear();
+        expired.addAll(unacknowledged.values());
+        unacknowledged.clear();
     }
 
     private static String key(String topic, int queueId, long offset, long popTimeMs) {
@@ -73,16 +73,16 @@ final class FakePops {
         nowMs++;
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         List<PopResponseHeader.Offsets> offsets = new ArrayList<>();
-        if (!returned.isEmpty()) {
-            List<Long> of = new ArrayList<>();
-            while (!returned.isEmpty()) {
-                of.add((long) of.size());
-                giveAgain(header, returned.poll(), of.size() - 1, body);
+        if (!expired.isEmpty()) {
+            List<Long> queueOffsets = new ArrayList<>();
+            while (!expired.isEmpty()) {
+                queueOffsets.add((long) queueOffsets.size());
+                redeliver(header, expired.poll(), queueOffsets.size() - 1, body);
             }
-            offsets.add(new PopResponseHeader.Offsets(PopCheck.RETRY, 0, of));
+            offsets.add(new PopResponseHeader.Offsets(PopCheck.RETRY, 0, queueOffsets));
         } else {
             for (int queueId = 0; queueId < FakeCluster.QUEUES; queueId++) {
-                give(header, queueId, body, offsets);
+                deliver(header, queueId, body, offsets);
             }
         }
         int code = offsets.isEmpty() ? ResponseCode.POLLING_TIMEOUT : ResponseCode.SUCCESS;
@@ -97,7 +97,7 @@ final class FakePops {
         channel.respond(response.withBody(body.toByteArray()));
     }
 
-    private void give(
+    private void deliver(
             PopRequestHeader header,
             int queueId,
             ByteArrayOutputStream body,
@@ -106,19 +106,19 @@ final class FakePops {
         List<byte[]> log = broker.messages(queue);
         int from = next.getOrDefault(queue, 0);
         int to = Math.min(log.size(), from + header.maxMsgNums());
-        List<Long> of = new ArrayList<>();
+        List<Long> queueOffsets = new ArrayList<>();
         for (int i = from; i < to; i++) {
             body.writeBytes(log.get(i));
-            of.add((long) i);
-            open.put(key(header.topic(), queueId, i, nowMs), log.get(i));
+            queueOffsets.add((long) i);
+            unacknowledged.put(key(header.topic(), queueId, i, nowMs), log.get(i));
         }
         next.put(queue, to);
-        if (!of.isEmpty()) {
-            offsets.add(new PopResponseHeader.Offsets(PopCheck.NORMAL, queueId, of));
+        if (!queueOffsets.isEmpty()) {
+            offsets.add(new PopResponseHeader.Offsets(PopCheck.NORMAL, queueId, queueOffsets));
         }
     }
 
-    private void giveAgain(
+    private void redeliver(
             PopRequestHeader header, byte[] message, long offset, ByteArrayOutputStream body) {
         PopCheck check =
                 new PopCheck(nowMs, header.invisibleMs(), 0, PopCheck.RETRY, broker.name, 0)
@@ -137,11 +137,11 @@ final class FakePops {
         writer.write(ByteBuffer.wrap(again));
         body.writeBytes(again);
         String topic = check.topic(header.consumerGroup(), header.topic());
-        open.put(key(topic, 0, offset, nowMs), again);
+        unacknowledged.put(key(topic, 0, offset, nowMs), again);
     }
 
     private synchronized void acknowledge(RemotingChannel channel, RemotingCommand request) {
-        boolean isKnown = open.remove(key(AckRequestHeader.decode(request))) != null;
+        boolean isKnown = unacknowledged.remove(key(AckRequestHeader.decode(request))) != null;
         channel.respond(request.response(isKnown ? 0 : ResponseCode.NO_MESSAGE));
     }
 
@@ -160,7 +160,7 @@ final class FakePops {
             String topic = check.topic(ack.consumerGroup(), ack.topic());
             for (long offset : ack.offsets()) {
                 String key = key(topic, ack.queueId(), offset, ack.popTimeMs());
-                known += open.remove(key) == null ? 0 : 1;
+                known += unacknowledged.remove(key) == null ? 0 : 1;
             }
         }
         channel.respond(request.response(known > 0 ? 0 : ResponseCode.NO_MESSAGE));
@@ -168,13 +168,13 @@ final class FakePops {
 
     private synchronized void change(RemotingChannel channel, RemotingCommand request) {
         AckRequestHeader header = AckRequestHeader.decode(request);
-        byte[] message = open.remove(key(header));
+        byte[] message = unacknowledged.remove(key(header));
         if (message == null) {
             channel.respond(request.response(ResponseCode.NO_MESSAGE));
             return;
         }
         nowMs++;
-        open.put(key(header.topic(), header.queueId(), header.offset(), nowMs), message);
+        unacknowledged.put(key(header.topic(), header.queueId(), header.offset(), nowMs), message);
         channel.respond(
                 PopResponseHeader.write(request.response(0), nowMs, header.invisibleMs(), 0));
     }

@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Half messages of a {@link FakeBroker}. */
 final class FakeTransactions {
 
-    /** Positions in the log are others than places among the halves. */
+    /**
+     * The difference between a half message's log position and its index, so that tests detect a
+     * mix-up of the two.
+     */
     private static final long LOG_OFFSET = 1_000;
 
     record Half(MessageQueue queue, String body, Map<String, String> properties) {}
@@ -35,8 +38,8 @@ final class FakeTransactions {
     private final AtomicLong next = new AtomicLong();
     private final FakeBroker broker;
 
-    /** Ends that get no answer, and of which nothing becomes. */
-    volatile boolean isDeaf;
+    /** If true, end-transaction requests are ignored and get no response. */
+    volatile boolean ignoresEndRequests;
 
     FakeTransactions(FakeBroker broker) {
         this.broker = broker;
@@ -48,22 +51,22 @@ final class FakeTransactions {
 
     RemotingCommand half(
             RemotingChannel channel, RemotingCommand request, SendRequestHeader header) {
-        long place = next.getAndIncrement();
+        long index = next.getAndIncrement();
         Map<String, String> properties = MessageProperties.toMap(header.properties());
         MessageQueue queue = new MessageQueue(header.topic(), broker.name, header.queueId());
         String body = new String(request.bodyBytes(), StandardCharsets.UTF_8);
-        halves.put(place, new Half(queue, body, properties));
+        halves.put(index, new Half(queue, body, properties));
         return SendResponseHeader.write(
                 request.response(0),
-                OffsetMessageId.encode(broker.host, LOG_OFFSET + place),
+                OffsetMessageId.encode(broker.host, LOG_OFFSET + index),
                 header.queueId(),
-                place,
+                index,
                 properties.get("UNIQ_KEY"));
     }
 
     void end(RemotingChannel channel, RemotingCommand request) {
         EndTransactionRequestHeader header = EndTransactionRequestHeader.decode(request);
-        if (isDeaf) {
+        if (ignoresEndRequests) {
             return;
         }
         ends.add(header);
@@ -81,14 +84,14 @@ final class FakeTransactions {
         channel.respond(request.response(0));
     }
 
-    /** Asks whoever is connected for the outcome of a half message. */
-    void ask(long place) {
-        Half half = Objects.requireNonNull(halves.get(place));
+    /** Sends a transaction check for a half message to all connected clients. */
+    void sendCheck(long index) {
+        Half half = Objects.requireNonNull(halves.get(index));
         MessageWriter writer =
                 new MessageWriter()
                         .topic(half.queue.topic())
                         .queueId(half.queue.queueId())
-                        .offsets(place, LOG_OFFSET + place)
+                        .offsets(index, LOG_OFFSET + index)
                         .born(1, broker.host)
                         .stored(2, broker.host)
                         .body(ByteBuffer.wrap(half.body.getBytes(StandardCharsets.UTF_8)))
@@ -98,8 +101,8 @@ final class FakeTransactions {
         for (RemotingChannel channel : broker.connected) {
             channel.sendOneWay(
                     RemotingCommand.request(RequestCode.CHECK_TRANSACTION_STATE)
-                            .add("tranStateTableOffset", place)
-                            .add("commitLogOffset", LOG_OFFSET + place)
+                            .add("tranStateTableOffset", index)
+                            .add("commitLogOffset", LOG_OFFSET + index)
                             .add("bname", broker.name)
                             .withBody(message));
         }

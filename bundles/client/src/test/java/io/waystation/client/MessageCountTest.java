@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 import java.util.Collections;
 
 class MessageCountTest {
-    /** After an unclean election there are offsets that no message has. */
+    /** An unclean election leaves offset gaps, which contain no messages. */
     @Test
-    void leavesHolesOut() {
+    void excludesOffsetGaps() {
         TopicStatsTable table =
                 new TopicStatsTable(
                         0,
                         Collections.singletonMap(
                                 new MessageQueue("T", "b", 0), new TopicOffset(0, 1_000, 1, 990)));
-        assertEquals(10, MessageCount.inTopic(Collections.singletonList(table)).messages());
+        assertEquals(10, MessageCount.ofTopic(Collections.singletonList(table)).messages());
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
 class MessageTest {
 
     @Test
-    void changesAreCopies() {
+    void withMethodsReturnCopies() {
         byte[] body = {1, 2, 3};
         Message plain = Message.of("T", body);
         body[0] = 9;
@@ -29,7 +29,7 @@ class MessageTest {
     }
 
     @Test
-    void whatNoBrokerTakesIsRefusedWhenItIsMade() {
+    void rejectsInvalidMessageOnCreation() {
         Message message = Message.of("T", "");
         assertThrows(IllegalArgumentException.class, () -> Message.of("a b", ""));
         assertThrows(IllegalArgumentException.class, () -> Message.of("", ""));
@@ -42,7 +42,7 @@ class MessageTest {
     }
 
     @Test
-    void idsAreDifferentAndOfTheFormThatToolsRead() {
+    void idsAreUniqueAndInRocketMqFormat() {
         Set<String> ids = new HashSet<>();
         long nowMs = System.currentTimeMillis();
         for (int i = 0; i < 50_000; i++) {

@@ -48,10 +48,10 @@ class PopConsumerTest {
             PopConsumer consumer = consumer(cluster);
             List<PoppedMessage> popped = consumer.pop(32, 0);
             assertEquals(List.of("a0", "a1", "a2", "b0", "b1"), texts(popped));
-            assertEquals(5, cluster.broker().pops.openCount());
+            assertEquals(5, cluster.broker().pops.unacknowledgedCount());
             assertTrue(popped.get(0).invisibleUntilMs() > 300_000);
             popped.forEach(consumer::acknowledge);
-            assertEquals(0, cluster.broker().pops.openCount());
+            assertEquals(0, cluster.broker().pops.unacknowledgedCount());
             WaystationException e = ProducerTest.failure(() -> consumer.acknowledge(popped.get(3)));
             assertEquals(Failure.NOT_FOUND, e.failure());
         }
@@ -71,15 +71,15 @@ class PopConsumerTest {
             }
             int before = cluster.brokers.get(1).pops.requests.get();
             consumer.acknowledge(all);
-            cluster.brokers.forEach(broker -> assertEquals(0, broker.pops.openCount()));
+            cluster.brokers.forEach(broker -> assertEquals(0, broker.pops.unacknowledgedCount()));
             assertEquals(before + 1, cluster.brokers.get(1).pops.requests.get());
-            // Passed over, not failed: they are nobody's any more.
+            // A second acknowledgement skips the stale receipts instead of failing.
             consumer.acknowledge(all);
         }
     }
 
     @Test
-    void whatComesAgainIsAcknowledgedByTheReceiptItBrings() {
+    void acknowledgesRedeliveryWithItsOwnReceipt() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster.broker(), 1, 2, "m");
             PopConsumer consumer = consumer(cluster);
@@ -92,12 +92,12 @@ class PopConsumerTest {
             ProducerTest.failure(() -> consumer.acknowledge(first.get(0)));
             consumer.acknowledge(second.get(0));
             consumer.acknowledge(List.of(second.get(1)));
-            assertEquals(0, cluster.broker().pops.openCount());
+            assertEquals(0, cluster.broker().pops.unacknowledgedCount());
         }
     }
 
     @Test
-    void aMessageWhoseTimeIsChangedHasANewReceipt() {
+    void changingInvisibilityIssuesNewReceipt() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             put(cluster.broker(), 0, 1, "m");
             PopConsumer consumer = consumer(cluster);
@@ -106,12 +106,12 @@ class PopConsumerTest {
             assertTrue(longer.invisibleUntilMs() > 700_000);
             ProducerTest.failure(() -> consumer.acknowledge(popped));
             consumer.acknowledge(List.of(longer));
-            assertEquals(0, cluster.broker().pops.openCount());
+            assertEquals(0, cluster.broker().pops.unacknowledgedCount());
         }
     }
 
     @Test
-    void tagsAreComparedThemselvesNotTheirHashes() {
+    void filtersOutTagHashCollisions() {
         assertEquals("Aa".hashCode(), "BB".hashCode());
         try (FakeCluster cluster = new FakeCluster(1)) {
             MessageQueue queue = new MessageQueue(FakeCluster.TOPIC, "broker-a", 0);
@@ -120,7 +120,8 @@ class PopConsumerTest {
             PopConsumer consumer =
                     cluster.client().popConsumer(options().subscribe(FakeCluster.TOPIC, "Aa"));
             assertEquals(List.of("wanted"), texts(consumer.pop(32, 0)));
-            FakeCluster.await("acknowledged", () -> cluster.broker().pops.openCount() == 1);
+            FakeCluster.await(
+                    "acknowledged", () -> cluster.broker().pops.unacknowledgedCount() == 1);
         }
     }
 
@@ -135,7 +136,7 @@ class PopConsumerTest {
             assertTrue(
                     e.failure() == Failure.UNAVAILABLE || e.failure() == Failure.UNCERTAIN,
                     String.valueOf(e));
-            put(cluster.takeOver(), 0, 1, "new");
+            put(cluster.failOver(), 0, 1, "new");
             assertEquals(List.of("new0"), texts(consumer.pop(1, 120_000)));
         }
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.client.FakeBroker.Fate;
+import io.waystation.client.FakeBroker.SendBehavior;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,39 +47,40 @@ class ProducerTest {
     }
 
     @Test
-    void manySendsTravelTogetherAndAllAreStored() {
+    void batchesConcurrentSendsAndStoresAll() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client().producer(FakeCluster.producer());
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
                 sends.add(producer.sendAsync(Message.of(FakeCluster.TOPIC, "m" + i)));
             }
-            Set<String> places = new HashSet<>();
+            Set<String> positions = new HashSet<>();
             for (CompletableFuture<SendReceipt> send : sends) {
                 SendReceipt receipt = send.join();
-                places.add(receipt.queue() + "@" + receipt.offset());
+                positions.add(receipt.queue() + "@" + receipt.offset());
             }
-            assertEquals(2_000, places.size());
+            assertEquals(2_000, positions.size());
             assertEquals(2_000, cluster.broker().stored.size());
             assertTrue(cluster.broker().sendRequests.get() < 1_000, "few requests");
         }
     }
 
     @Test
-    void lingeringSendsLeaveTogether() {
+    void batchesSendsWithinLingerTime() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client().producer(FakeCluster.producer().lingerMs(2_000));
-            boolean isSeen = false;
-            while (!isSeen) {
+            boolean isValidRun = false;
+            while (!isValidRun) {
                 int before = cluster.broker().sendRequests.get();
-                long beganNs = System.nanoTime();
+                long startNs = System.nanoTime();
                 CompletableFuture<SendReceipt> first = producer.sendAsync(MESSAGE);
                 CompletableFuture<SendReceipt> second = producer.sendAsync(MESSAGE);
-                // Else this thread stood still while the first one lingered.
-                isSeen = System.nanoTime() - beganNs < TimeUnit.SECONDS.toNanos(1);
+                // The run is valid only if this thread did not stall while the first message
+                // lingered.
+                isValidRun = System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(1);
                 long apart = second.join().offset() - first.join().offset();
                 int requests = cluster.broker().sendRequests.get() - before;
-                if (isSeen) {
+                if (isValidRun) {
                     assertEquals(1, apart);
                     assertEquals(1, requests);
                 }
@@ -88,9 +89,9 @@ class ProducerTest {
     }
 
     @Test
-    void whatWaitsForCompanyGoesAlsoWhenNothingIsAnswered() {
+    void sendsPartialBatchWhenNoResponsesArrive() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().fate = header -> Fate.HANG;
+            cluster.broker().sendBehavior = header -> SendBehavior.HANG;
             Producer producer =
                     cluster.client().producer(FakeCluster.producer().resendUncertain(false));
             for (int i = 1; i <= 3; i++) {
@@ -99,7 +100,7 @@ class ProducerTest {
                 FakeCluster.await(
                         "request " + sent, () -> cluster.broker().sendRequests.get() == sent);
             }
-            cluster.broker().cut();
+            cluster.broker().closeHungConnections();
         }
     }
 
@@ -120,11 +121,11 @@ class ProducerTest {
             AtomicInteger count = new AtomicInteger();
             cluster.brokers.forEach(
                     broker ->
-                            broker.fate =
+                            broker.sendBehavior =
                                     header ->
                                             count.incrementAndGet() % 3 == 0
-                                                    ? Fate.BUSY
-                                                    : Fate.STORE);
+                                                    ? SendBehavior.BUSY
+                                                    : SendBehavior.STORE);
             Producer producer = cluster.client().producer(FakeCluster.producer().batchMessages(5));
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -139,30 +140,36 @@ class ProducerTest {
     }
 
     @Test
-    void aBrokerThatHangsLeavesTimeForAnother() {
+    void retriesOnAnotherBrokerWhenOneHangs() {
         try (FakeCluster cluster = new FakeCluster(2)) {
-            cluster.broker().fate = header -> Fate.HANG;
+            cluster.broker().sendBehavior = header -> SendBehavior.HANG;
             Producer producer =
                     cluster.client().producer(FakeCluster.producer().attemptTimeoutMs(500));
-            long beganNs = System.nanoTime();
+            long startNs = System.nanoTime();
             for (int i = 0; i < 10; i++) {
                 assertEquals("broker-b", producer.send(MESSAGE).queue().brokerName());
             }
-            // Once it is known to fail it is left out, for 2 s.
-            long againMax = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNs) / 2;
-            // The other looks as bad for as long when the machine stood still.
+            // A failed broker is avoided for 2 s.
+            long retriesMax = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) / 2;
+            // A stalled machine can make the healthy broker time out, which is then avoided as
+            // well.
             int falseAlarms = cluster.brokers.get(1).sendRequests.get() - 10;
-            int asked = cluster.broker().sendRequests.get();
-            assertTrue(asked <= 2 + againMax + 4L * falseAlarms, asked + " asked");
+            int hungRequests = cluster.broker().sendRequests.get();
+            assertTrue(
+                    hungRequests <= 2 + retriesMax + 4L * falseAlarms,
+                    hungRequests + " requests to the hung broker");
         }
     }
 
     @Test
-    void aSendWithoutAnAnswerIsSentAgainAndSaysSo() {
+    void resendsAfterLostResponseAndReportsIt() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             AtomicInteger count = new AtomicInteger();
-            cluster.broker().fate =
-                    header -> count.incrementAndGet() == 1 ? Fate.STORE_AND_CUT : Fate.STORE;
+            cluster.broker().sendBehavior =
+                    header ->
+                            count.incrementAndGet() == 1
+                                    ? SendBehavior.STORE_AND_CUT
+                                    : SendBehavior.STORE;
             Producer producer = cluster.client().producer(FakeCluster.producer());
             SendReceipt receipt = producer.send(MESSAGE);
             assertTrue(receipt.resent());
@@ -176,9 +183,9 @@ class ProducerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STORE_AND_CUT", "STORE_AND_DOUBT"})
-    void aSendThatMayBeStoredIsNotSentAgainWhereThatIsForbidden(Fate fate) {
+    void doesNotResendUncertainSendWhenDisabled(SendBehavior behavior) {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().fate = header -> fate;
+            cluster.broker().sendBehavior = header -> behavior;
             Producer producer =
                     cluster.client().producer(FakeCluster.producer().resendUncertain(false));
             WaystationException e = failure(() -> producer.send(MESSAGE));
@@ -189,24 +196,25 @@ class ProducerTest {
     }
 
     @Test
-    void aBadMessageDoesNotFailItsNeighbours() {
+    void invalidMessageDoesNotFailItsBatch() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().fate = header -> header.batch() ? Fate.ILLEGAL : Fate.STORE;
+            cluster.broker().sendBehavior =
+                    header -> header.batch() ? SendBehavior.ILLEGAL : SendBehavior.STORE;
             Producer producer = cluster.client().producer(FakeCluster.producer().lingerMs(50));
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 sends.add(producer.sendAsync(MESSAGE));
             }
             sends.forEach(CompletableFuture::join);
-            cluster.broker().fate = header -> Fate.ILLEGAL;
+            cluster.broker().sendBehavior = header -> SendBehavior.ILLEGAL;
             assertEquals(Failure.REFUSED, failure(() -> producer.send(MESSAGE)).failure());
         }
     }
 
     @Test
-    void aTopicThatMayNotBeWrittenInOneGroupAnyMoreIsWrittenInAnother() {
+    void retriesOnAnotherGroupWhenWriteIsForbidden() {
         try (FakeCluster cluster = new FakeCluster(2)) {
-            cluster.broker().fate = header -> Fate.FORBIDDEN;
+            cluster.broker().sendBehavior = header -> SendBehavior.FORBIDDEN;
             Producer producer = cluster.client().producer(FakeCluster.producer());
             for (int i = 0; i < 10; i++) {
                 assertEquals("broker-b", producer.send(MESSAGE).queue().brokerName());
@@ -217,7 +225,7 @@ class ProducerTest {
     @Test
     void aFullBufferFailsOrBlocksAsChosen() throws InterruptedException {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().fate = header -> Fate.HANG;
+            cluster.broker().sendBehavior = header -> SendBehavior.HANG;
             ProducerOptions options =
                     FakeCluster.producer().bufferBytes(1_000).resendUncertain(false);
             Waystation client = cluster.client();
@@ -226,24 +234,24 @@ class ProducerTest {
             CompletableFuture<SendReceipt> first = failing.sendAsync(message);
             assertEquals(Failure.OVERLOADED, failure(() -> failing.sendAsync(message)).failure());
             FakeCluster.await("sent", () -> cluster.broker().sendRequests.get() == 1);
-            cluster.broker().cut();
+            cluster.broker().closeHungConnections();
             assertEquals(Failure.UNCERTAIN, failure(first::join).failure());
-            // Answered, for better or worse: there is room again.
-            cluster.broker().fate = header -> Fate.STORE;
+            // The failed send has released its buffer space.
+            cluster.broker().sendBehavior = header -> SendBehavior.STORE;
             failing.flush();
             failing.send(message);
             Producer blocking = client.producer(options.whenFull(ProducerOptions.WhenFull.BLOCK));
             CountDownLatch release = new CountDownLatch(1);
             CompletableFuture<SendReceipt> held = blocking.sendAsync(message);
             held.thenAccept(receipt -> release.countDown());
-            // Waits for the room of the first, then succeeds.
+            // This send blocks until the first one releases its buffer space, and then succeeds.
             blocking.send(message);
             assertTrue(release.await(180, TimeUnit.SECONDS));
         }
     }
 
     @Test
-    void withoutABrokerItFailsByItsDeadlineAndSaysNothingWasStored() {
+    void failsAsUnavailableAtDeadlineWithoutBroker() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Waystation client = cluster.client();
             client.producer(FakeCluster.producer()).send(MESSAGE);
@@ -253,7 +261,7 @@ class ProducerTest {
             WaystationException e = failure(() -> producer.send(MESSAGE));
             while (e.failure() != Failure.UNAVAILABLE
                     && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(30)) {
-                // It met the connection while that was closing, or its time was over too soon.
+                // The send used the connection while it was closing, or timed out too early.
                 e = failure(() -> producer.send(MESSAGE));
             }
             assertEquals(Failure.UNAVAILABLE, e.failure(), String.valueOf(e));
@@ -273,12 +281,12 @@ class ProducerTest {
     }
 
     @Test
-    void anotherNameServerIsAskedWhenOneIsDown() throws Exception {
+    void failsOverToAnotherNameServer() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1);
                 ServerSocket hanging = new ServerSocket()) {
             hanging.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            String silent = "127.0.0.1:" + hanging.getLocalPort();
-            String all = "127.0.0.1:1;" + silent + ";" + cluster.nameServer();
+            String unresponsive = "127.0.0.1:" + hanging.getLocalPort();
+            String all = "127.0.0.1:1;" + unresponsive + ";" + cluster.nameServer();
             for (int i = 0; i < 3; i++) {
                 Producer producer =
                         cluster.client(ClientOptions.of(all).callTimeoutMs(600))
@@ -289,7 +297,7 @@ class ProducerTest {
     }
 
     @Test
-    void whatCannotBeSentIsRefusedAtOnce() {
+    void rejectsOversizedMessageAndClosedProducerImmediately() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer =
                     cluster.client().producer(FakeCluster.producer().messageBytesMax(3));
@@ -304,7 +312,7 @@ class ProducerTest {
     }
 
     @Test
-    void delayedMessagesTravelAlone() {
+    void doesNotBatchDelayedMessages() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Producer producer = cluster.client().producer(FakeCluster.producer());
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
@@ -318,7 +326,7 @@ class ProducerTest {
     }
 
     @Test
-    void aClosedClientTakesNothingAndAnswersAllItTook() {
+    void closeCompletesPendingSendsAndRejectsNewOnes() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Waystation client = cluster.client();
             Producer producer = client.producer(FakeCluster.producer().lingerMs(1_000_000));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.client.FakeBroker.Fate;
+import io.waystation.client.FakeBroker.SendBehavior;
 import io.waystation.wire.header.EndTransactionRequestHeader;
 
 import org.junit.jupiter.api.Test;
@@ -18,40 +18,40 @@ class TransactionalProducerTest {
 
     private static final Message MESSAGE = Message.of(FakeCluster.TOPIC, "body");
 
-    /** Says what its test tells it, and notes what it was asked. */
-    private static final class Outcomes implements TransactionListener {
-        private final TransactionOutcome ofExecute;
-        volatile TransactionOutcome ofCheck = TransactionOutcome.UNKNOWN;
+    /** A listener that returns preset outcomes and records its calls. */
+    private static final class RecordingListener implements TransactionListener {
+        private final TransactionOutcome executeOutcome;
+        volatile TransactionOutcome checkOutcome = TransactionOutcome.UNKNOWN;
         final List<String> executed = new CopyOnWriteArrayList<>();
         final List<ReceivedMessage> checked = new CopyOnWriteArrayList<>();
 
-        Outcomes(TransactionOutcome ofExecute) {
-            this.ofExecute = ofExecute;
+        RecordingListener(TransactionOutcome executeOutcome) {
+            this.executeOutcome = executeOutcome;
         }
 
         @Override
         public TransactionOutcome execute(Message message, String id) {
             executed.add(id);
-            return ofExecute;
+            return executeOutcome;
         }
 
         @Override
         public TransactionOutcome check(ReceivedMessage message) {
             checked.add(message);
-            return ofCheck;
+            return checkOutcome;
         }
     }
 
     @Test
     void aCommittedMessageIsVisibleWhenTheSendReturns() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            Outcomes outcomes = new Outcomes(TransactionOutcome.COMMIT);
+            RecordingListener listener = new RecordingListener(TransactionOutcome.COMMIT);
             TransactionalProducer producer =
-                    cluster.client().transactionalProducer(FakeCluster.producer(), outcomes);
+                    cluster.client().transactionalProducer(FakeCluster.producer(), listener);
             TransactionReceipt receipt = producer.send(MESSAGE.withTag("A"));
             assertTrue(receipt.confirmed());
             assertEquals(TransactionOutcome.COMMIT, receipt.outcome());
-            assertEquals(List.of(receipt.message().id()), outcomes.executed);
+            assertEquals(List.of(receipt.message().id()), listener.executed);
             FakeBroker.Stored stored = cluster.broker().stored.get(0);
             assertEquals("body", stored.body());
             assertEquals("A", stored.properties().get("TAGS"));
@@ -68,7 +68,7 @@ class TransactionalProducerTest {
                     cluster.client()
                             .transactionalProducer(
                                     FakeCluster.producer(),
-                                    new Outcomes(TransactionOutcome.ROLLBACK));
+                                    new RecordingListener(TransactionOutcome.ROLLBACK));
             assertTrue(producer.send(MESSAGE).confirmed());
             assertTrue(cluster.broker().stored.isEmpty());
             assertTrue(cluster.broker().transactions.halves.isEmpty());
@@ -76,34 +76,34 @@ class TransactionalProducerTest {
     }
 
     @Test
-    void anUnknownOutcomeIsToldWhenTheBrokerAsks() {
+    void resolvesUnknownOutcomeOnTransactionCheck() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            Outcomes outcomes = new Outcomes(TransactionOutcome.UNKNOWN);
+            RecordingListener listener = new RecordingListener(TransactionOutcome.UNKNOWN);
             FakeTransactions transactions = cluster.broker().transactions;
             TransactionalProducer producer =
-                    cluster.client().transactionalProducer(FakeCluster.producer(), outcomes);
+                    cluster.client().transactionalProducer(FakeCluster.producer(), listener);
             TransactionReceipt receipt = producer.send(MESSAGE);
             assertFalse(receipt.confirmed());
             assertTrue(transactions.ends.isEmpty());
-            transactions.ask(0);
+            transactions.sendCheck(0);
             FakeCluster.await("answer", () -> transactions.ends.size() == 1);
             assertEquals(0, transactions.ends.get(0).commitOrRollback());
-            outcomes.ofCheck = TransactionOutcome.COMMIT;
-            transactions.ask(0);
+            listener.checkOutcome = TransactionOutcome.COMMIT;
+            transactions.sendCheck(0);
             FakeCluster.await("visible", () -> !cluster.broker().stored.isEmpty());
             EndTransactionRequestHeader end = transactions.ends.get(1);
             assertTrue(end.fromTransactionCheck());
             assertEquals("PG", end.producerGroup());
             assertEquals(receipt.message().id(), end.transactionId());
-            assertEquals(receipt.message().id(), outcomes.checked.get(1).id());
-            assertEquals("body", outcomes.checked.get(1).text());
+            assertEquals(receipt.message().id(), listener.checked.get(1).id());
+            assertEquals("body", listener.checked.get(1).text());
         }
     }
 
     @Test
-    void whatThrowsIsUnknown() {
+    void exceptionYieldsUnknownOutcome() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            CountDownLatch asked = new CountDownLatch(1);
+            CountDownLatch checked = new CountDownLatch(1);
             TransactionListener failing =
                     new TransactionListener() {
                         @Override
@@ -113,7 +113,7 @@ class TransactionalProducerTest {
 
                         @Override
                         public TransactionOutcome check(ReceivedMessage message) {
-                            asked.countDown();
+                            checked.countDown();
                             throw new IllegalStateException("planned");
                         }
                     };
@@ -122,23 +122,23 @@ class TransactionalProducerTest {
             TransactionReceipt receipt = producer.send(MESSAGE);
             assertEquals(TransactionOutcome.UNKNOWN, receipt.outcome());
             FakeTransactions transactions = cluster.broker().transactions;
-            transactions.ask(0);
+            transactions.sendCheck(0);
             FakeCluster.await("answer", () -> transactions.ends.size() == 1);
-            assertEquals(0, asked.getCount());
+            assertEquals(0, checked.getCount());
             assertEquals(0, transactions.ends.get(0).commitOrRollback());
             assertEquals(1, transactions.halves.size());
         }
     }
 
     @Test
-    void anEndThatGetsNoAnswerIsNotConfirmed() {
+    void outcomeWithoutResponseIsNotConfirmed() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().transactions.isDeaf = true;
+            cluster.broker().transactions.ignoresEndRequests = true;
             TransactionalProducer producer =
                     cluster.client(ClientOptions.of(cluster.nameServer()).callTimeoutMs(200))
                             .transactionalProducer(
                                     FakeCluster.producer(),
-                                    new Outcomes(TransactionOutcome.COMMIT));
+                                    new RecordingListener(TransactionOutcome.COMMIT));
             TransactionReceipt receipt = producer.send(MESSAGE);
             assertEquals(TransactionOutcome.COMMIT, receipt.outcome());
             assertFalse(receipt.confirmed());
@@ -146,51 +146,52 @@ class TransactionalProducerTest {
     }
 
     @Test
-    void withoutAHalfMessageNothingIsCarriedOut() {
+    void skipsLocalTransactionWhenHalfMessageFails() {
         try (FakeCluster cluster = new FakeCluster(1)) {
-            cluster.broker().fate = header -> Fate.ILLEGAL;
-            Outcomes outcomes = new Outcomes(TransactionOutcome.COMMIT);
+            cluster.broker().sendBehavior = header -> SendBehavior.ILLEGAL;
+            RecordingListener listener = new RecordingListener(TransactionOutcome.COMMIT);
             TransactionalProducer producer =
-                    cluster.client().transactionalProducer(FakeCluster.producer(), outcomes);
+                    cluster.client().transactionalProducer(FakeCluster.producer(), listener);
             WaystationException e = ProducerTest.failure(() -> producer.send(MESSAGE));
             assertEquals(Failure.REFUSED, e.failure());
-            assertTrue(outcomes.executed.isEmpty());
+            assertTrue(listener.executed.isEmpty());
         }
     }
 
     @Test
-    void oneThatHasSentNothingIsAskedToo() {
+    void idleProducerReceivesTransactionChecks() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             FakeTransactions transactions = cluster.broker().transactions;
             Waystation first = cluster.client();
             first.transactionalProducer(
-                            FakeCluster.producer(), new Outcomes(TransactionOutcome.UNKNOWN))
+                            FakeCluster.producer(),
+                            new RecordingListener(TransactionOutcome.UNKNOWN))
                     .send(MESSAGE);
             first.close();
-            // Nothing that it has said is still to be read.
+            // Wait for the disconnect, so that no request from the first client is still unread.
             FakeCluster.await("gone", () -> cluster.broker().server.connectionCount() == 0);
             cluster.broker().connected.clear();
-            Outcomes outcomes = new Outcomes(TransactionOutcome.UNKNOWN);
-            outcomes.ofCheck = TransactionOutcome.COMMIT;
-            cluster.client().transactionalProducer(FakeCluster.producer(), outcomes);
+            RecordingListener listener = new RecordingListener(TransactionOutcome.UNKNOWN);
+            listener.checkOutcome = TransactionOutcome.COMMIT;
+            cluster.client().transactionalProducer(FakeCluster.producer(), listener);
             FakeCluster.await("known", () -> !cluster.broker().connected.isEmpty());
-            transactions.ask(0);
+            transactions.sendCheck(0);
             FakeCluster.await("visible", () -> !cluster.broker().stored.isEmpty());
         }
     }
 
     @Test
-    void aClientAnswersForAGroupOnce() {
+    void rejectsSecondTransactionalProducerInSameGroup() {
         try (FakeCluster cluster = new FakeCluster(1)) {
             Waystation client = cluster.client();
-            Outcomes outcomes = new Outcomes(TransactionOutcome.COMMIT);
+            RecordingListener listener = new RecordingListener(TransactionOutcome.COMMIT);
             TransactionalProducer first =
-                    client.transactionalProducer(FakeCluster.producer(), outcomes);
+                    client.transactionalProducer(FakeCluster.producer(), listener);
             assertThrows(
                     IllegalStateException.class,
-                    () -> client.transactionalProducer(FakeCluster.producer(), outcomes));
+                    () -> client.transactionalProducer(FakeCluster.producer(), listener));
             first.close();
-            client.transactionalProducer(FakeCluster.producer(), outcomes).send(MESSAGE);
+            client.transactionalProducer(FakeCluster.producer(), listener).send(MESSAGE);
         }
     }
 }

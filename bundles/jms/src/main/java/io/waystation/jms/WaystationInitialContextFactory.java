@@ -43,7 +43,10 @@ public final class WaystationInitialContextFactory implements InitialContextFact
     private static final Pattern DECLARATION =
             Pattern.compile("(queue|topic|connection[Ff]actory)\\.(.+)");
 
-    /** Includes the byte order mark and the no-break spaces of text copied from a web page. */
+    /**
+     * Matches leading and trailing whitespace, including the byte order mark and the no-break
+     * spaces of text copied from a web page.
+     */
     private static final Pattern PADDING = Pattern.compile("^[\\s\\h\\x{FEFF}]+|[\\s\\h]+$");
 
     @Override
@@ -92,7 +95,8 @@ public final class WaystationInitialContextFactory implements InitialContextFact
     }
 
     /**
-     * JNDI reads its file as ISO 8859-1, but editors save UTF-8. Other text is returned unchanged.
+     * Re-decodes UTF-8 text that JNDI has read as ISO 8859-1, since most editors save UTF-8. Other
+     * text is returned unchanged.
      */
     private static String asUtf8(String text) {
         String decoded =

@@ -4,7 +4,7 @@ import io.waystation.spi.WaystationException.Category;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks that stay on in production. */
+/** Invariant and input checks that remain enabled in production. */
 public final class Check {
 
     private Check() {}
@@ -22,8 +22,8 @@ public final class Check {
     }
 
     /**
-     * As {@link #that(boolean, String, Object...)}, for hot paths: boxes nothing while the
-     * invariant holds.
+     * Checks an internal invariant on a hot path. Unlike {@link #that(boolean, String, Object...)},
+     * it boxes no arguments unless the invariant is violated.
      */
     public static void that(boolean invariant, String format, long first, long second) {
         if (!invariant) {

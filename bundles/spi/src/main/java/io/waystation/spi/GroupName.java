@@ -12,7 +12,9 @@ public record GroupName(String value) implements Comparable<GroupName> {
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     /**
-     * @throws WaystationException ({@code ERROR}) when the value is not legal
+     * Validates the name.
+     *
+     * @throws WaystationException ({@code ERROR}) if the value is invalid
      */
     public GroupName {
         Check.input(

@@ -11,7 +11,9 @@ public record NodeId(String value) implements Comparable<NodeId> {
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /**
-     * @throws WaystationException ({@code ERROR}) when the value is not legal
+     * Validates the id.
+     *
+     * @throws WaystationException ({@code ERROR}) if the value is invalid
      */
     public NodeId {
         Check.input(

@@ -1,13 +1,13 @@
 package io.waystation.spi;
 
 /**
- * The fencing number of a mastership: (promotion, generation, number) in one 64-bit value that is
- * compared in that order and never goes down. On the RocketMQ wire it is the "epoch".
+ * The fencing number of a mastership. It packs (promotion, generation, number) into one 64-bit
+ * value, is compared in that order and never decreases. RocketMQ's protocol calls it the "epoch".
  *
  * @param value promotion in bits 48-62, generation in bits 32-47, number in bits 0-31
  */
 public record Term(long value) implements Comparable<Term> {
-    /** Before any mastership. */
+    /** The term before the first election. */
     public static final Term NONE = new Term(0);
 
     private static final int PROMOTION_MAX = 0x7FFF;
@@ -20,9 +20,11 @@ public record Term(long value) implements Comparable<Term> {
     }
 
     /**
-     * @param promotion 0 to 32767: grows when the group is restored from a backup
-     * @param generation 0 to 65535: grows at a change of strategy and at an unclean election
-     * @param number 0 to 2^32-1: the election's own
+     * Creates a term from its parts.
+     *
+     * @param promotion 0 to 32767; increases when the group is restored from a backup
+     * @param generation 0 to 65535; increases at a change of strategy and at an unclean election
+     * @param number 0 to 2^32-1; increases with each election
      */
     public static Term of(int promotion, int generation, long number) {
         Check.that(
@@ -49,15 +51,15 @@ public record Term(long value) implements Comparable<Term> {
         return value & 0xFFFF_FFFFL;
     }
 
-    /** The term of the next election in the same promotion and generation. */
+    /** Returns the term of the next election in the same promotion and generation. */
     public Term next() {
         return of(promotion(), generation(), number() + 1);
     }
 
     /**
-     * Returns the term from which an election continues if it is held without a replica that may
-     * know later terms than this one, so that none of those is used twice. The number is at least
-     * the seconds since 2025, because the forgotten terms may include an earlier skip.
+     * Returns a term that skips ahead, for an election held without a replica that may have seen
+     * later terms. The skip prevents a term from being used twice. The number is at least the
+     * seconds since 2025, because the unknown terms may include an earlier skip.
      *
      * @param wallMs the time in milliseconds since 1970
      */

@@ -1,4 +1,4 @@
-/** Names and numbers that every part of the appliance shares. */
+/** The identifiers, terms, checks and exception type that all Waystation modules share. */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -29,7 +29,10 @@ import javax.jms.MessageFormatRuntimeException;
 import javax.jms.MessageProducer;
 import javax.jms.ObjectMessage;
 
-/** Send options, headers and properties; all producers of a context share one classic producer. */
+/**
+ * A producer of the simplified API, which holds send options, headers and properties. All producers
+ * of a context share one classic producer.
+ */
 final class ContextProducer implements JMSProducer {
 
     private final MessageProducer producer;

@@ -37,8 +37,8 @@ import javax.jms.TextMessage;
 import javax.jms.Topic;
 
 /**
- * A session and a share of a connection. Used by one thread at a time; any thread may start, stop
- * or close it.
+ * A JMS context: one session on a connection that other contexts may share. Used by one thread at a
+ * time; any thread may start, stop or close it.
  */
 public class WaystationContext implements JMSContext {
 
@@ -48,14 +48,18 @@ public class WaystationContext implements JMSContext {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean autoStart = true;
 
-    /** Created on first use, because the client ID can only be set before that. */
+    /**
+     * The session, which is created on first use because the client ID can be set only before a
+     * session exists.
+     */
     private volatile @Nullable WaystationSession session;
 
     private @Nullable MessageProducer producer;
 
     /**
-     * Takes ownership of the connection, which is closed with the last context that uses it. Unlike
-     * a constructor, this method lets its caller load with the JMS 1.1 API.
+     * Creates a context that takes ownership of the connection. The connection closes with the last
+     * context that uses it. This is a factory method so that the calling class still loads with
+     * only the JMS 1.1 API on the class path.
      */
     public static JMSContext create(WaystationConnection connection, int sessionMode) {
         return new WaystationContext(connection, sessionMode);

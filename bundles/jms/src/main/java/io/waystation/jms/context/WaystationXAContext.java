@@ -15,7 +15,7 @@ import javax.transaction.xa.XAResource;
 /** A context whose transactions a transaction manager controls. Used by one thread at a time. */
 public final class WaystationXAContext extends WaystationContext implements XAJMSContext {
 
-    /** Takes ownership of the connection. */
+    /** Creates an XA context that takes ownership of the connection. */
     public static XAJMSContext create(WaystationXAConnection connection) {
         return new WaystationXAContext(connection);
     }

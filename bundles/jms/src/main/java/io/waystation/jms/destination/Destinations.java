@@ -21,7 +21,9 @@ public final class Destinations {
 
     private Destinations() {}
 
-    /** Returns the address of a destination; one of another provider stands for its name. */
+    /**
+     * Returns the address of a destination. Another provider's destination is mapped by its name.
+     */
     public static JmsAddress addressOf(@Nullable Destination destination) throws JMSException {
         if (destination instanceof Queue) {
             return queue(((Queue) destination).getQueueName());

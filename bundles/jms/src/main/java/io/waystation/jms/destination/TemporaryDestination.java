@@ -26,7 +26,7 @@ public abstract class TemporaryDestination extends WaystationDestination {
         void delete(JmsAddress address) throws JMSException;
     }
 
-    /** See {@link TemporaryQueue#delete}. */
+    /** Deletes this destination, as {@link TemporaryQueue#delete} specifies. */
     public final void delete() throws JMSException {
         if (deleter == null) {
             throw new IllegalStateException(

@@ -94,7 +94,8 @@ public final class BrokerErrors {
             case HEURISTIC_ROLLBACK:
                 return XAException.XA_HEURRB;
             default:
-                // Not XAER_RMERR: from commit, that would claim that the branch was rolled back.
+                // XAER_RMERR would be wrong here, because from commit it means that the branch was
+                // rolled back.
                 return XAException.XAER_RMFAIL;
         }
     }

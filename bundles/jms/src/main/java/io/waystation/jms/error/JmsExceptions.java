@@ -51,7 +51,7 @@ public final class JmsExceptions {
         }
     }
 
-    /** Like {@link #unchecked}, for a call that may return null. */
+    /** Makes a call that may return null, and throws the unchecked equivalent of its exception. */
     public static <T> @Nullable T uncheckedNullable(NullableCall<T> call) {
         try {
             return call.call();

@@ -24,8 +24,8 @@ import javax.jms.TransactionRolledBackException;
 import javax.jms.TransactionRolledBackRuntimeException;
 
 /**
- * The unchecked equivalents of JMS exceptions. A separate class, because verifying it loads types
- * that the JMS 1.1 API lacks.
+ * Maps JMS exceptions to their unchecked equivalents. This is a separate class because its bytecode
+ * verification loads types that the JMS 1.1 API lacks.
  */
 final class UncheckedExceptions {
 

@@ -38,7 +38,7 @@ public final class MemoryContext implements Context {
     private final NavigableMap<String, Object> bindings;
     private final Function<String, Optional<Object>> dynamic;
 
-    /** Empty, or ends with a slash. */
+    /** The name prefix of this subcontext, which ends with a slash; empty for the root context. */
     private final String prefix;
 
     /**

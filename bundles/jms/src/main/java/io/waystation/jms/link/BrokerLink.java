@@ -33,7 +33,10 @@ import javax.jms.JMSException;
  */
 public final class BrokerLink {
 
-    /** Heartbeats detect a dead broker; this only bounds a request that is never answered. */
+    /**
+     * The timeout of a request that never gets a response. A dead broker is detected earlier, by
+     * heartbeats.
+     */
     private static final long REQUEST_TIMEOUT_MS = 300_000;
 
     /** Receives the link's events with the mutex held. Must neither block nor submit requests. */
@@ -44,7 +47,8 @@ public final class BrokerLink {
         /**
          * Reports a new socket, on which no consumer has credit.
          *
-         * @param hasExpired whether the broker took back all deliveries in the meantime
+         * @param hasExpired whether the broker expired the connection and requeued its deliveries
+         *     in the meantime
          */
         void onConnected(boolean hasExpired);
 
@@ -114,8 +118,8 @@ public final class BrokerLink {
     }
 
     /**
-     * Waits for a request that frees resources, but not through an outage: it then takes effect
-     * after reconnecting, or the broker frees the resources itself.
+     * Waits for a request that frees resources, but returns early if the connection is lost. The
+     * request then takes effect after reconnecting, or the broker frees the resources itself.
      */
     public void awaitWhileConnected(Request request) throws JMSException {
         try (Mutex.Hold hold = mutex.hold()) {
@@ -247,7 +251,7 @@ public final class BrokerLink {
         }
     }
 
-    /** Continues on a socket that has completed its handshake. */
+    /** Resumes the link on a socket that has completed its handshake. */
     void attach(RemotingChannel channel, String name, boolean hasExpired) {
         try (Mutex.Hold hold = mutex.hold()) {
             if (hasEnded()) {
@@ -347,7 +351,10 @@ public final class BrokerLink {
         return lossReason;
     }
 
-    /** Returns the fields of {@code CONNECT} that tell the broker what this client has seen. */
+    /**
+     * Returns the {@code CONNECT} fields that report the last delivery received and the last
+     * sequence confirmed.
+     */
     JmsFields progress() {
         try (Mutex.Hold hold = mutex.hold()) {
             return new JmsFields()

@@ -45,7 +45,7 @@ final class Connector implements AutoCloseable {
     /** A master that does not respond for this long is abandoned even if it keeps its route. */
     static final int RESPONSE_TIMEOUT_MS = 10_000;
 
-    /** How often the route is checked while the master does not respond. */
+    /** The interval of route checks while the master does not respond. */
     static final int ROUTE_CHECK_MS = 250;
 
     private static final int LOOKUP_TIMEOUT_MS = 1_000;
@@ -56,7 +56,7 @@ final class Connector implements AutoCloseable {
     private final BooleanSupplier isOverdue;
     private final List<String> nameServers;
 
-    /** When each name server last failed to respond. */
+    /** The time at which each name server last failed to respond. */
     private final Map<String, Long> failedNs = new HashMap<>();
 
     /** Creates a connector that stops waiting for a broker once {@code isOverdue} is true. */
@@ -69,7 +69,8 @@ final class Connector implements AutoCloseable {
         this.isOverdue = isOverdue;
         nameServers = new ArrayList<>(url.nameServers());
         Collections.shuffle(nameServers);
-        // Above the send window, so that a backlog of writes never suspends reading.
+        // The high-water mark exceeds the send window, so that a backlog of writes never suspends
+        // reading.
         RemotingOptions options =
                 new RemotingOptions()
                         .writeHighBytes(4 * RequestQueue.IN_FLIGHT_BYTES_MAX)
@@ -78,7 +79,10 @@ final class Connector implements AutoCloseable {
         client = new RemotingClient(SharedIoThreads.acquire(), handler, options);
     }
 
-    /** Returns the master's address. Each call asks another name server, since one may be stale. */
+    /**
+     * Returns the master's address. Each call queries a different name server, since one may be
+     * stale.
+     */
     String findMaster() {
         String nameServer = nextNameServer();
         try {
@@ -180,7 +184,10 @@ final class Connector implements AutoCloseable {
         return JmsFields.decode(await(body, master));
     }
 
-    /** Waits for a slow master, but not for a frozen one that already has a successor. */
+    /**
+     * Waits for a result from the master. Gives up if the outage is overdue or the master has been
+     * replaced.
+     */
     private <T> T await(CompletableFuture<T> result, String master) throws InterruptedException {
         while (true) {
             try {

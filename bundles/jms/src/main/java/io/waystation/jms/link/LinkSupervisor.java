@@ -40,7 +40,10 @@ public final class LinkSupervisor {
     private final String user;
     private String master = "";
 
-    /** After a network glitch the same master is still there, even if no name server is. */
+    /**
+     * True if the next attempt can reuse the master's address, which works after a network glitch
+     * even if no name server is reachable.
+     */
     private boolean isMasterKnown;
 
     private long attempt;
@@ -127,7 +130,7 @@ public final class LinkSupervisor {
         }
     }
 
-    /** Returns when the socket is lost. */
+    /** Sends heartbeats and checks that the master responds, until the socket is lost. */
     private void monitor(RemotingChannel socket) throws InterruptedException {
         long heartbeatNs = System.nanoTime();
         while (link.transmitFor(Connector.ROUTE_CHECK_MS)) {
@@ -170,7 +173,8 @@ public final class LinkSupervisor {
             case UNSUPPORTED:
             case INTERNAL:
             case FULL:
-                // These pass: a restarted node may not yet know its users or its feature level.
+                // These errors are transient on a reconnect: a restarted node may not have loaded
+                // its users or feature level yet.
                 return epoch != null;
             default:
                 return false;
@@ -214,7 +218,8 @@ public final class LinkSupervisor {
                 connector.call(
                         socket, resource.creation.operation.request(resource.fields), master);
             } catch (WireException e) {
-                // An unanswered creation is sent again and reports the error to its own caller.
+                // A creation request that is still pending is resent, and reports the error to its
+                // own caller.
                 if (resource.creation.isDone()
                         || JmsError.of(e.responseCode()) == JmsError.RECONNECT) {
                     throw e;

@@ -27,7 +27,10 @@ public final class Request {
     int transmissions;
     private final CompletableFuture<JmsFields> response = new CompletableFuture<>();
 
-    /** Not stages of the future, which a waiting thread might run without the mutex. */
+    /**
+     * The completion actions. They are not stages of the future, because a waiting thread might run
+     * those without the mutex.
+     */
     private final List<Runnable> actions = new ArrayList<>();
 
     Request(JmsOperation operation, byte[] body, long sequence) {
@@ -89,7 +92,10 @@ public final class Request {
         }
     }
 
-    /** Waits for a request that frees resources, which a failed connection has lost anyway. */
+    /**
+     * Waits for a request that frees resources. A connection failure is ignored, because it frees
+     * the resources anyway.
+     */
     public void awaitCleanup() throws JMSException {
         try {
             await();

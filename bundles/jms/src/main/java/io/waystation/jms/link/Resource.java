@@ -4,7 +4,10 @@ import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
-/** A client ID, temporary destination or consumer, and the request that creates it again. */
+/**
+ * A broker-side resource (client ID, temporary destination or consumer) with the request that
+ * recreates it after the connection expires.
+ */
 final class Resource {
 
     final Request creation;

@@ -5,8 +5,8 @@ import io.waystation.wire.net.IoThreads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The I/O threads of all connections. They stop with the last one, so that an application can be
- * undeployed. Thread-safe.
+ * The I/O threads that all connections share. They stop when the last connection closes, so that an
+ * application can be undeployed. Thread-safe.
  */
 final class SharedIoThreads {
 

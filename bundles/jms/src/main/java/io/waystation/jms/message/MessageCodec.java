@@ -38,7 +38,7 @@ public final class MessageCodec {
         this.deleter = deleter;
     }
 
-    /** Returns a message of this provider as it is, and a copy of any other. */
+    /** Returns the message itself if this provider created it, and otherwise a copy. */
     public static WaystationMessage adopt(Message message) throws JMSException {
         return message instanceof WaystationMessage
                 ? (WaystationMessage) message
@@ -78,7 +78,7 @@ public final class MessageCodec {
         return value.equals(defaultValue) ? null : value;
     }
 
-    /** Returns the read-only message for an envelope that has its whole body. */
+    /** Decodes an envelope that contains the complete body into a read-only message. */
     public Message decode(
             JmsFields envelope, int deliveryCount, JmsExceptions.Action onAcknowledge) {
         WaystationMessage message = decodeBody(envelope);

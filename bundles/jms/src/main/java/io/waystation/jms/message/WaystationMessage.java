@@ -22,7 +22,10 @@ import javax.jms.MessageFormatException;
 import javax.jms.MessageNotReadableException;
 import javax.jms.MessageNotWriteableException;
 
-/** A message without a body, and the headers and properties of all others. Not thread-safe. */
+/**
+ * A message without a body. It is also the base class that holds the headers and properties of all
+ * message types. Not thread-safe.
+ */
 public class WaystationMessage implements Message {
 
     private final Map<String, @Nullable Object> properties = new LinkedHashMap<>();
@@ -108,7 +111,7 @@ public class WaystationMessage implements Message {
     }
 
     @Override
-    @SuppressWarnings("rawtypes") // As the interface declares it.
+    @SuppressWarnings("rawtypes") // The interface declares a raw type.
     public boolean isBodyAssignableTo(Class target) throws JMSException {
         try {
             Object body = bodyValue();
@@ -232,7 +235,10 @@ public class WaystationMessage implements Message {
         redelivered = value;
     }
 
-    /** Each byte is one character of the correlation ID, so that any bytes survive unchanged. */
+    /**
+     * Stores each byte as one character of the correlation ID, so that arbitrary bytes are
+     * preserved.
+     */
     @Override
     public void setJMSCorrelationIDAsBytes(byte @Nullable [] value) {
         correlationID = value == null ? null : new String(value, ISO_8859_1);
@@ -246,7 +252,10 @@ public class WaystationMessage implements Message {
                 : id.getBytes(ISO_8859_1.newEncoder().canEncode(id) ? ISO_8859_1 : UTF_8);
     }
 
-    /** Keeps {@code JMSXDeliveryCount}, which describes the delivery and is never sent. */
+    /**
+     * Clears all properties except {@code JMSXDeliveryCount}, which describes the delivery and is
+     * never sent.
+     */
     @Override
     public void clearProperties() {
         properties.keySet().retainAll(Collections.singleton(MessageCodec.DELIVERY_COUNT));

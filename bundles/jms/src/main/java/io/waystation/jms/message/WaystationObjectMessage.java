@@ -17,8 +17,8 @@ import javax.jms.MessageFormatException;
 import javax.jms.ObjectMessage;
 
 /**
- * A message whose body is a serialized object, deserialized only when the application asks for it.
- * Not thread-safe.
+ * A message whose body is a serialized object, which is deserialized only when the application
+ * reads it. Not thread-safe.
  */
 public final class WaystationObjectMessage extends WaystationMessage implements ObjectMessage {
 
@@ -38,7 +38,7 @@ public final class WaystationObjectMessage extends WaystationMessage implements 
     public void setObject(@Nullable Serializable object) throws JMSException {
         checkBodyWritable();
         serialized = object == null ? null : serialize(object);
-        // These bytes come from the application itself.
+        // The application supplied this object itself, so all classes are trusted.
         allowed = ClassAllowList.ALL;
     }
 

@@ -67,7 +67,8 @@ final class AsyncSends {
     }
 
     /**
-     * Waits until all listeners have returned, before an action that they must not take themselves.
+     * Waits until all completion listeners have returned. Throws if called from a completion
+     * listener, which must not perform {@code action}.
      */
     void awaitBefore(String action) throws IllegalStateException {
         checkNotInListener(action);

@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs application callbacks in order, on a thread that exists only while there are some. */
+/** Runs application callbacks in order, on a thread that terminates when idle. */
 final class CallbackThread {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallbackThread.class);

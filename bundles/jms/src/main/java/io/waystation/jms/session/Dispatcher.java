@@ -42,7 +42,7 @@ final class Dispatcher {
     private final Deque<WaystationConsumer> consumers = new ArrayDeque<>();
 
     /** The deliveries in progress. A listener may itself receive from another consumer. */
-    private final List<Turn> turns = new ArrayList<>();
+    private final List<ActiveDelivery> activeDeliveries = new ArrayList<>();
 
     /** Deliveries that a connection consumer has assigned to this session. */
     private final Deque<JmsFields> assigned = new ArrayDeque<>();
@@ -57,15 +57,18 @@ final class Dispatcher {
         changed = mutex.newCondition();
     }
 
-    /** One delivery, from leaving its buffer until it is closed. */
-    final class Turn implements AutoCloseable {
+    /**
+     * One delivery in progress, from its removal from the prefetch buffer until this object is
+     * closed.
+     */
+    final class ActiveDelivery implements AutoCloseable {
         final JmsFields delivery;
         final boolean isLastBuffered;
         private final @Nullable WaystationConsumer consumer;
         private final @Nullable MessageListener listener;
         private final Thread thread = Thread.currentThread();
 
-        private Turn(
+        private ActiveDelivery(
                 JmsFields delivery,
                 @Nullable WaystationConsumer consumer,
                 @Nullable MessageListener listener) {
@@ -78,7 +81,7 @@ final class Dispatcher {
         @Override
         public void close() {
             try (Mutex.Hold hold = mutex.hold()) {
-                turns.remove(this);
+                activeDeliveries.remove(this);
                 wake();
             }
         }
@@ -116,34 +119,34 @@ final class Dispatcher {
         }
     }
 
-    Turn begin(
+    ActiveDelivery begin(
             JmsFields delivery,
             @Nullable WaystationConsumer consumer,
             @Nullable MessageListener listener) {
-        Turn turn = new Turn(delivery, consumer, listener);
-        turns.add(turn);
-        return turn;
+        ActiveDelivery active = new ActiveDelivery(delivery, consumer, listener);
+        activeDeliveries.add(active);
+        return active;
     }
 
     /** Waits for the deliveries that other threads have in progress now. */
     void awaitIdle() {
-        awaitTurns(turn -> true);
+        awaitDeliveries(active -> true);
     }
 
     void awaitIdle(WaystationConsumer consumer) {
-        awaitTurns(turn -> turn.consumer == consumer);
+        awaitDeliveries(active -> active.consumer == consumer);
     }
 
-    private void awaitTurns(Predicate<Turn> filter) {
-        List<Turn> awaited = new ArrayList<>(turns);
-        awaited.removeIf(turn -> turn.thread == Thread.currentThread() || !filter.test(turn));
-        while (!Collections.disjoint(turns, awaited)) {
+    private void awaitDeliveries(Predicate<ActiveDelivery> filter) {
+        List<ActiveDelivery> awaited = new ArrayList<>(activeDeliveries);
+        awaited.removeIf(active -> active.thread == Thread.currentThread() || !filter.test(active));
+        while (!Collections.disjoint(activeDeliveries, awaited)) {
             changed.awaitUninterruptibly();
         }
     }
 
     void checkNotInListener(String action) throws IllegalStateException {
-        if (turns.stream().anyMatch(turn -> turn.thread == Thread.currentThread())) {
+        if (activeDeliveries.stream().anyMatch(active -> active.thread == Thread.currentThread())) {
             throw new IllegalStateException("A MessageListener must not " + action);
         }
     }
@@ -152,7 +155,7 @@ final class Dispatcher {
         assigned.add(delivery);
     }
 
-    /** Forgets deliveries that the broker has taken back. */
+    /** Discards the assigned deliveries after the broker has requeued them. */
     void discardAssigned() {
         assigned.clear();
     }
@@ -200,12 +203,14 @@ final class Dispatcher {
 
     /** Passes the assigned deliveries to the session's own listener, on the calling thread. */
     void runAssigned(MessageListener listener) {
-        for (Turn turn = nextAssigned(listener); turn != null; turn = nextAssigned(listener)) {
-            deliver(turn);
+        for (ActiveDelivery active = nextAssigned(listener);
+                active != null;
+                active = nextAssigned(listener)) {
+            deliver(active);
         }
     }
 
-    private @Nullable Turn nextAssigned(MessageListener listener) {
+    private @Nullable ActiveDelivery nextAssigned(MessageListener listener) {
         try (Mutex.Hold hold = mutex.hold()) {
             while (!hasEnded() && !assigned.isEmpty()) {
                 if (connection.isDelivering()) {
@@ -218,14 +223,16 @@ final class Dispatcher {
     }
 
     private void runListeners() {
-        for (Turn turn = nextForListener(); turn != null; turn = nextForListener()) {
-            deliver(turn);
-            // An interrupt that one call left behind must not fail all later ones.
+        for (ActiveDelivery active = nextForListener();
+                active != null;
+                active = nextForListener()) {
+            deliver(active);
+            // Clear the interrupt flag, so that one listener call cannot fail all later ones.
             Thread.interrupted();
         }
     }
 
-    private @Nullable Turn nextForListener() {
+    private @Nullable ActiveDelivery nextForListener() {
         try (Mutex.Hold hold = mutex.hold()) {
             while (!hasEnded() && hasListeners()) {
                 for (int i = 0; i < consumers.size() && connection.isDelivering(); i++) {
@@ -244,15 +251,16 @@ final class Dispatcher {
         }
     }
 
-    private void deliver(Turn turn) {
+    private void deliver(ActiveDelivery active) {
         try {
-            Message message = connection.reader.readDelivered(turn.delivery, session::acknowledge);
+            Message message =
+                    connection.reader.readDelivered(active.delivery, session::acknowledge);
             if (message == null) {
                 return;
             }
-            session.work.addDelivery(turn.delivery);
-            if (call(requireNonNull(turn.listener), message)) {
-                session.work.acknowledgeAutomatically(turn.isLastBuffered);
+            session.work.addDelivery(active.delivery);
+            if (call(requireNonNull(active.listener), message)) {
+                session.work.acknowledgeAutomatically(active.isLastBuffered);
             } else if (session.work.isAutomatic()) {
                 session.work.rollBack();
             }
@@ -262,7 +270,7 @@ final class Dispatcher {
                         linked(new JMSException("Failed to deliver to a listener: " + e), e));
             }
         } finally {
-            turn.close();
+            active.close();
         }
     }
 

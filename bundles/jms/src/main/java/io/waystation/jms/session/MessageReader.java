@@ -28,7 +28,7 @@ final class MessageReader {
         this.codec = codec;
     }
 
-    /** Returns a delivered message, or null if it has expired or the broker has taken it back. */
+    /** Returns a delivered message, or null if it has expired or the broker has requeued it. */
     @Nullable Message readDelivered(JmsFields delivery, JmsExceptions.Action onAcknowledge)
             throws JMSException {
         long id = delivery.get(JmsField.DELIVERY_ID);

@@ -66,7 +66,8 @@ final class MessageSender {
         } else {
             byte[] encoded = encode(envelope, body.length);
             pendingBytes = encoded.length;
-            // A reply to a requester that has gone must fail here, and not fail the whole commit.
+            // Replies to temporary destinations are not buffered, so a disconnected requester fails
+            // this send rather than the commit.
             confirmation = work.send(encoded, !address.isTemporary());
         }
         if (listener == null || work.isTransacted()) {

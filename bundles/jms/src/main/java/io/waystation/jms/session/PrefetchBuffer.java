@@ -26,7 +26,7 @@ import javax.jms.JMSException;
  */
 final class PrefetchBuffer {
 
-    /** The window grows by one message for this many that are consumed. */
+    /** The number of consumed messages after which the window grows by one. */
     private static final int GROWTH_DIVISOR = 4;
 
     /** An application that takes longer than this for a message halves the window. */
@@ -39,7 +39,7 @@ final class PrefetchBuffer {
     private final ExceptionListener onRefusal;
     private final Deque<JmsFields> deliveries = new ArrayDeque<>();
 
-    // What is buffered plus what the broker may still send.
+    // The buffered messages plus the credit that the broker has not used yet.
     private int outstanding;
     private long outstandingBytes;
 
@@ -101,7 +101,8 @@ final class PrefetchBuffer {
     }
 
     /**
-     * Throws why the broker refused credit, such as a revoked permission, and allows another try.
+     * Throws the error with which the broker refused credit, such as a revoked permission, and
+     * clears it to allow a retry.
      */
     void checkNotRefused() throws JMSException {
         JMSException reason = refusal;

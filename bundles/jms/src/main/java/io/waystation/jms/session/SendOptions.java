@@ -22,7 +22,10 @@ public class SendOptions {
     private boolean disableMessageId;
     private boolean disableMessageTimestamp;
 
-    /** Called before each access; a producer that can be closed overrides it. */
+    /**
+     * Checks that the owner is open, before each access. A producer that can be closed overrides
+     * this method.
+     */
     void checkOpen() throws JMSException {}
 
     /** Returns a copy with the options that one send overrides. */
@@ -87,7 +90,7 @@ public class SendOptions {
         return priority;
     }
 
-    /** Zero or less means unlimited: frameworks pass -1 for that. */
+    /** Sets the time to live. Zero or less means unlimited, because some frameworks pass -1. */
     public void setTimeToLive(long value) throws JMSException {
         checkOpen();
         timeToLiveMs = value;

@@ -131,7 +131,9 @@ final class SessionWork {
         }
     }
 
-    /** The caller holds the mutex. */
+    /**
+     * Sends the pending {@code DUPS_OK_ACKNOWLEDGE} acknowledgements. The caller holds the mutex.
+     */
     void flushLazyAcknowledgements() {
         if (!lazy.isEmpty()) {
             lazy.acknowledge(link);
@@ -143,7 +145,7 @@ final class SessionWork {
         awaitAll(unit.acknowledge(link));
     }
 
-    /** Commits what {@link #takeCurrent} has returned. */
+    /** Commits a unit of work obtained from {@link #takeCurrent}. */
     void commit(UnitOfWork unit) throws JMSException {
         link.checkUsable();
         if (unit.isEmpty()) {
@@ -163,7 +165,7 @@ final class SessionWork {
         }
     }
 
-    /** Discards uncommitted messages and has unacknowledged ones redelivered. */
+    /** Discards uncommitted messages and requests redelivery of unacknowledged ones. */
     void rollBack() throws JMSException {
         awaitAll(beginRollback(takeCurrent()));
     }
@@ -171,7 +173,8 @@ final class SessionWork {
     List<Request> beginRollback(UnitOfWork unit) {
         try (Mutex.Hold hold = link.mutex().hold()) {
             flushLazyAcknowledgements();
-            // In this order other consumers, too, get the oldest messages first.
+            // Rolling back before the recall lets other consumers also receive the oldest messages
+            // first.
             List<Request> requests = unit.rollBack(link);
             if (unit.deliveryCount() > 0) {
                 recallPrefetched();

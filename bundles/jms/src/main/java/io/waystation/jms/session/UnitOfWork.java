@@ -24,13 +24,16 @@ final class UnitOfWork {
 
     private final List<Long> deliveryIds = new ArrayList<>();
 
-    /** Messages travel with the commit, so that a small transaction is a single request. */
+    /**
+     * The messages to send with the commit request, so that a small transaction needs only one
+     * request.
+     */
     private final List<byte[]> buffered = new ArrayList<>();
 
     private int bufferedBytes;
     private int staged;
 
-    /** Null until messages are staged on the broker. */
+    /** The broker-side transaction number; null until messages are staged on the broker. */
     private @Nullable Long transactionNumber;
 
     void addDelivery(JmsFields delivery) {
@@ -61,8 +64,8 @@ final class UnitOfWork {
     }
 
     /**
-     * Stages the buffered messages and one more. On failure only that one is dropped. The caller
-     * holds the mutex.
+     * Stages the buffered messages and the given one on the broker. On failure only the given
+     * message is dropped. The caller holds the mutex.
      */
     Request stage(BrokerLink link, byte[] envelope) {
         if (transactionNumber == null) {

@@ -41,7 +41,7 @@ final class WaystationBrowser implements QueueBrowser {
         this.queue = queue;
         this.selector = selector;
         address = Destinations.addressOf(queue);
-        // Has the broker validate the queue and the selector now.
+        // Reading one message makes the broker validate the queue and the selector now.
         readPage(null, 1);
     }
 
@@ -93,7 +93,10 @@ final class WaystationBrowser implements QueueBrowser {
         private @Nullable Long cursor;
         private @Nullable Message next;
 
-        /** If so, the first access looks again for messages that have arrived since. */
+        /**
+         * True if the first page was empty. The first access then reloads it to find messages that
+         * have arrived since.
+         */
         private boolean isFirstPageEmpty;
 
         void loadPage() throws JMSException {

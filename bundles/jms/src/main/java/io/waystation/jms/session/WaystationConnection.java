@@ -299,12 +299,17 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
         }
     }
 
-    /** Buffered messages are held back during a failover, since the broker may take them back. */
+    /**
+     * Returns whether messages may be delivered. Buffered messages are withheld during a failover,
+     * since the broker may requeue them.
+     */
     boolean isDelivering() {
         return isStarted && link.isConnected();
     }
 
-    /** Reports a problem that no call of the application can throw. */
+    /**
+     * Reports to the exception listener a problem that cannot be thrown from an application call.
+     */
     void report(JMSException problem) {
         if (isClosing) {
             return;

@@ -108,7 +108,8 @@ final class WaystationConnectionConsumer implements ConnectionConsumer {
                 target.assign(consumer.buffer.take());
             }
         }
-        // Also without messages: only running returns the session to its pool.
+        // Start the session even without messages, because it returns to its pool only after it has
+        // run.
         serverSession.start();
     }
 

@@ -30,7 +30,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     public static final long NO_WAIT = -1;
 
     /**
-     * How long a receive whose time is up waits for the broker to confirm that it has no message.
+     * The time that an expired receive waits for the broker to confirm that no message is
+     * available.
      */
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -102,7 +103,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         return receive(NO_WAIT);
     }
 
-    /** See {@link JMSConsumer#receiveBody(Class, long)}. */
+    /** Receives a message's body, as {@link JMSConsumer#receiveBody(Class, long)} specifies. */
     public <T> @Nullable T receiveBody(Class<T> type, long timeoutMs) throws JMSException {
         return receiveAs(
                 message -> {
@@ -131,15 +132,15 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
                         ? Long.MAX_VALUE
                         : TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMs));
         while (true) {
-            try (Dispatcher.Turn turn = nextTurn(startNs, timeoutNs)) {
-                if (turn == null) {
+            try (Dispatcher.ActiveDelivery active = nextDelivery(startNs, timeoutNs)) {
+                if (active == null) {
                     return null;
                 }
                 Message message =
-                        connection.reader.readDelivered(turn.delivery, session::acknowledge);
+                        connection.reader.readDelivered(active.delivery, session::acknowledge);
                 if (message != null) {
-                    T result = extract(extractor, message, turn.delivery);
-                    if (session.work.addReceived(turn.delivery, turn.isLastBuffered)) {
+                    T result = extract(extractor, message, active.delivery);
+                    if (session.work.addReceived(active.delivery, active.isLastBuffered)) {
                         return result;
                     }
                 }
@@ -148,7 +149,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     }
 
     /**
-     * On failure the message stays first in line, unless the application acknowledges or commits.
+     * Extracts the result from a message. On failure, an auto-acknowledge session receives the
+     * message again next; other sessions treat it as delivered.
      */
     private <T> T extract(Extractor<T> extractor, Message message, JmsFields delivery)
             throws JMSException {
@@ -166,7 +168,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         }
     }
 
-    private Dispatcher.@Nullable Turn nextTurn(long startNs, long timeoutNs) throws JMSException {
+    private Dispatcher.@Nullable ActiveDelivery nextDelivery(long startNs, long timeoutNs)
+            throws JMSException {
         try (Mutex.Hold hold = link.mutex().hold()) {
             session.work.checkNotAborted();
             isReceiving = true;
@@ -200,7 +203,10 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         return false;
     }
 
-    /** Makes sure that a short timeout does not miss a message that the broker already has. */
+    /**
+     * Requests the messages that the broker already has, so that a short timeout does not miss
+     * them. Returns whether one is buffered.
+     */
     private boolean drain() throws JMSException {
         long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT_NS;
         Request request = null;
@@ -279,7 +285,10 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         link.awaitWhileConnected(beginClose());
     }
 
-    /** Waits for a delivery in progress, but not for the broker. */
+    /**
+     * Waits for a delivery in progress, then submits the close request without waiting for its
+     * response.
+     */
     Request beginClose() {
         try (Mutex.Hold hold = link.mutex().hold()) {
             isClosing = true;

@@ -348,7 +348,10 @@ public class WaystationSession implements QueueSession, TopicSession {
         work.commit(takeWork());
     }
 
-    /** Fails if a concurrent close has rolled the work back, which must not pass for success. */
+    /**
+     * Takes the current unit of work. Throws if a concurrent close has rolled it back, so that the
+     * caller does not report success.
+     */
     private UnitOfWork takeWork() throws IllegalStateException {
         try (Mutex.Hold hold = connection.link.mutex().hold()) {
             checkOpen();

@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.jms.JMSException;
 import javax.jms.MessageFormatException;
 
-/** Bodies come from other programs and are not trusted. */
+/** Tests the decoding of message bodies, which come from other programs and are not trusted. */
 class ReceivedBodyTest {
     private record Order(int number) implements Serializable {}
 

@@ -14,8 +14,8 @@ public interface ClientAccess {
     AccessRules rules();
 
     /**
-     * Returns why the rules refuse all clients and what to do, if the node has lost its client
-     * users. Thread-safe and non-blocking.
+     * Returns the reason and the remedy if all clients are refused because the node has lost its
+     * client users. Thread-safe and non-blocking.
      */
     default Optional<String> lockout() {
         return Optional.empty();

@@ -11,7 +11,9 @@ public final class ClientKeys {
     private ClientKeys() {}
 
     /**
-     * @throws IllegalArgumentException describing the valid form
+     * Validates an access key.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message describes the valid form
      */
     public static void checkAccessKey(String key) {
         if (!ACCESS_KEY.matcher(key).matches()) {
@@ -22,7 +24,10 @@ public final class ClientKeys {
     }
 
     /**
-     * @throws IllegalArgumentException describing the valid form, without the key
+     * Validates a secret key.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message describes the valid form and
+     *     omits the key
      */
     public static void checkSecretKey(String key) {
         if (!SECRET_KEY.matcher(key).matches()) {

@@ -15,7 +15,7 @@ public record ClientRights(
         Permissions topics,
         Permissions groups) {
 
-    /** Without the secret key. */
+    /** Returns a description that omits the secret key. */
     @Override
     public String toString() {
         return "ClientRights[" + accessKey + "]";

@@ -8,17 +8,22 @@ import java.util.Map;
 /** Permissions on topics or consumer groups, by name. Immutable. */
 public final class Permissions {
 
-    /** The wildcard: a prefix match at the end of a name, or the default by itself. */
+    /**
+     * The wildcard. At the end of a name it matches a prefix; on its own it sets the default
+     * permission.
+     */
     public static final String ANY = "*";
 
     private final Map<String, Permission> byName = new HashMap<>();
 
-    /** The longest first. */
-    private final List<Beginning> byBeginning;
+    /** The prefix rules, longest prefix first. */
+    private final List<PrefixRule> byPrefix;
 
-    private record Beginning(String text, Permission permission) {}
+    private record PrefixRule(String text, Permission permission) {}
 
     /**
+     * Creates permissions from rules.
+     *
      * @param permissions by name or {@code prefix*}. An exact name wins, then the longest prefix;
      *     without a match, access is denied
      */
@@ -29,17 +34,17 @@ public final class Permissions {
                         byName.put(name, permission);
                     }
                 });
-        byBeginning =
+        byPrefix =
                 permissions.entrySet().stream()
                         .filter(entry -> entry.getKey().endsWith(ANY))
                         .map(
                                 entry ->
-                                        new Beginning(
+                                        new PrefixRule(
                                                 entry.getKey()
                                                         .substring(0, entry.getKey().length() - 1),
                                                 entry.getValue()))
                         .sorted(
-                                Comparator.comparingInt((Beginning each) -> each.text.length())
+                                Comparator.comparingInt((PrefixRule each) -> each.text.length())
                                         .reversed())
                         .toList();
     }
@@ -49,9 +54,9 @@ public final class Permissions {
         if (exact != null) {
             return exact;
         }
-        for (Beginning beginning : byBeginning) {
-            if (name.startsWith(beginning.text)) {
-                return beginning.permission;
+        for (PrefixRule rule : byPrefix) {
+            if (name.startsWith(rule.text)) {
+                return rule.permission;
             }
         }
         return Permission.DENY;

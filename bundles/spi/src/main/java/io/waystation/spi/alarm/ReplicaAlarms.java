@@ -24,7 +24,10 @@ public interface ReplicaAlarms {
         raise(alarm, Long.MAX_VALUE);
     }
 
-    /** Raises or updates an alarm that clears automatically: for an event rather than a state. */
+    /**
+     * Raises or updates an alarm that clears automatically after the given duration. Use it for
+     * events rather than lasting conditions.
+     */
     void raise(ReplicaAlarm alarm, long durationMs);
 
     /** Clears an alarm if it is raised. */

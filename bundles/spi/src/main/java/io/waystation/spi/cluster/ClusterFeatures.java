@@ -32,8 +32,8 @@ public interface ClusterFeatures {
     FeatureLevel level();
 
     /**
-     * Returns the cluster id. On a node it is present from level 2 on. It changes only if an
-     * earlier release left this node with another id than its controller's.
+     * Returns the cluster id, which a node has from feature level 2 on. It changes only if an
+     * earlier release left this node with a different id from its controller's.
      */
     Optional<ClusterId> clusterId();
 

@@ -2,7 +2,10 @@ package io.waystation.spi.cluster;
 
 import io.waystation.spi.WaystationException;
 
-/** Checks the version of stored or received data, and tells newer data from invalid data. */
+/**
+ * Checks the format version of stored or received data, and distinguishes newer data from invalid
+ * data.
+ */
 public final class FormatVersion {
 
     private FormatVersion() {}

@@ -1,4 +1,4 @@
-/** What a plugin shows in the console, as plain data: no toolkit, no HTML. */
+/** Console panels that plugins supply as plain data, without a UI toolkit or HTML. */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -11,12 +11,14 @@ public interface NodeClock {
         return ThreadEnvironment.MACHINE_CLOCK;
     }
 
-    /** Wall time in milliseconds since 1970; may jump either way. */
+    /**
+     * Returns the wall-clock time in milliseconds since 1970, which may jump forwards or backwards.
+     */
     long wallMs();
 
     /**
-     * Monotonic time in nanoseconds; only differences have a meaning. Does not run while the
-     * machine is suspended.
+     * Returns monotonic time in nanoseconds; only differences are meaningful. It does not advance
+     * while the machine is suspended.
      */
     long monotonicNs();
 }

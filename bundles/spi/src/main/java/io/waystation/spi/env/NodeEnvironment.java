@@ -7,7 +7,7 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.random.RandomGenerator;
 
 /**
- * The only access of broker, replication and controller logic to time, randomness and threads.
+ * The sole source of time, randomness and threads for broker, replication and controller logic.
  * Thread-safe.
  */
 @ProviderType

@@ -23,7 +23,7 @@ public interface SerialExecutor extends AutoCloseable {
      */
     Scheduled schedule(long delayNs, Runnable task);
 
-    /** Whether the caller is a task of this executor. */
+    /** Returns whether the caller is running in a task of this executor. */
     boolean inExecutor();
 
     /** Rejects new tasks, cancels timers and waits for the queued tasks. */

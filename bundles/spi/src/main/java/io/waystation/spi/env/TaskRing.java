@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * A bounded queue with many writers and one reader, without locks: writers take a place by
- * compare-and-set on the tail and then fill it.
+ * A bounded, lock-free, multi-producer single-consumer queue. A producer claims a slot by
+ * compare-and-set on the tail and then fills it.
  */
 final class TaskRing {
     private final AtomicReferenceArray<@Nullable Runnable> slots;
@@ -15,18 +15,14 @@ final class TaskRing {
     private final AtomicLong tail = new AtomicLong();
     private final AtomicLong head = new AtomicLong();
 
-    /**
-     * @param capacity rounded up to a power of two
-     */
+    /** Creates a ring whose capacity is rounded up to a power of two. */
     TaskRing(int capacity) {
         int size = Integer.highestOneBit(Math.max(2, capacity - 1)) << 1;
         this.slots = new AtomicReferenceArray<>(size);
         this.mask = size - 1;
     }
 
-    /**
-     * @return false when it is full
-     */
+    /** Adds a task. Returns false if the ring is full or closed. */
     boolean offer(Runnable task) {
         long at;
         do {
@@ -39,7 +35,10 @@ final class TaskRing {
         return true;
     }
 
-    /** The next task, taken; null when there is none, or its writer is not done. Reader only. */
+    /**
+     * Removes and returns the next task, or null if the ring is empty or the next slot is not
+     * filled yet. Consumer thread only.
+     */
     @Nullable Runnable poll() {
         long at = head.getPlain();
         int slot = (int) at & mask;
@@ -51,18 +50,18 @@ final class TaskRing {
         return task;
     }
 
-    /** Takes nothing more, if it is empty: what was put is always taken. Reader only. */
+    /** Closes the ring if it is empty, so that no accepted task is lost. Consumer thread only. */
     boolean closeIfEmpty() {
         return tail.compareAndSet(head.getPlain(), Long.MAX_VALUE);
     }
 
-    /** How many were ever taken. Reader only. */
-    long taken() {
+    /** Returns the total number of tasks removed. Consumer thread only. */
+    long consumedCount() {
         return head.getPlain();
     }
 
-    /** How many were ever put, those being put included. */
-    long put() {
+    /** Returns the total number of slots claimed, including those not filled yet. */
+    long producedCount() {
         return tail.get();
     }
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
-/** The environment in production: the machine's clocks, and a thread for each executor. */
+/** The production environment, which uses the machine's clocks and one thread per executor. */
 public final class ThreadEnvironment implements NodeEnvironment {
     static final NodeClock MACHINE_CLOCK = new MachineClock();
 
@@ -14,10 +14,12 @@ public final class ThreadEnvironment implements NodeEnvironment {
     private final BiConsumer<String, Throwable> failures;
     private final ClusterFeatures features;
 
-    /** Each call goes to the calling thread's own generator. */
+    /** A generator that delegates to the calling thread's {@link ThreadLocalRandom}. */
     private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
 
     /**
+     * Creates an environment at the latest feature level.
+     *
      * @param failures receives the executor's name and each task's exception, on the executor's
      *     thread
      */
@@ -30,7 +32,7 @@ public final class ThreadEnvironment implements NodeEnvironment {
         this(failures, features, MACHINE_CLOCK);
     }
 
-    /** Creates an environment with another clock than the machine's. */
+    /** Creates an environment with a custom clock. */
     public ThreadEnvironment(
             BiConsumer<String, Throwable> failures, ClusterFeatures features, NodeClock clock) {
         this.clock = clock;

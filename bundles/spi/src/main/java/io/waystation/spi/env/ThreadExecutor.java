@@ -11,20 +11,26 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /**
- * A serial executor that is one thread. Tasks from other threads come through a ring; the thread's
- * own go beside it, kept in order by the ring's count, so that they are never refused.
+ * A serial executor backed by one thread. Other threads submit tasks through a bounded ring. The
+ * executor's own tasks use an unbounded queue so that they are never rejected, and the ring's
+ * counters keep both in submission order.
  */
 final class ThreadExecutor implements SerialExecutor {
-    /** Asking for the time costs as much as a small task. */
-    private static final int ROUNDS_PER_TIMERS = 32;
+    /**
+     * The number of tasks between timer checks. Reading the clock costs as much as a small task.
+     */
+    private static final int TASKS_PER_TIMER_CHECK = 32;
 
     private final NodeClock clock;
     private final BiConsumer<String, Throwable> failures;
     private final TaskRing ring;
     private final Thread thread;
 
-    /** Tasks of the thread itself; each may run when the ring has given up as many as it says. */
-    private final ArrayDeque<OwnTask> own = new ArrayDeque<>();
+    /**
+     * The tasks submitted by the executor's own thread. Each runs after the ring tasks that were
+     * submitted before it.
+     */
+    private final ArrayDeque<LocalTask> localTasks = new ArrayDeque<>();
 
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     private final Queue<Timer> newTimers = new ConcurrentLinkedQueue<>();
@@ -33,10 +39,12 @@ final class ThreadExecutor implements SerialExecutor {
     private volatile boolean isParked;
     private volatile boolean isClosed;
 
-    private record OwnTask(long ringCount, Runnable task) {}
+    private record LocalTask(long ringCount, Runnable task) {}
 
     /**
-     * @param failures told of tasks that throw, with the name
+     * Creates the executor and starts its thread.
+     *
+     * @param failures receives the executor's name and the exception of each failed task
      */
     ThreadExecutor(
             String name, int tasksMax, NodeClock clock, BiConsumer<String, Throwable> failures) {
@@ -53,7 +61,7 @@ final class ThreadExecutor implements SerialExecutor {
             return false;
         }
         if (inExecutor()) {
-            own.addLast(new OwnTask(ring.put(), task));
+            localTasks.addLast(new LocalTask(ring.producedCount(), task));
             return true;
         }
         if (!ring.offer(task)) {
@@ -120,16 +128,16 @@ final class ThreadExecutor implements SerialExecutor {
 
     private @Nullable Runnable next() {
         rounds++;
-        if (rounds >= ROUNDS_PER_TIMERS) {
+        if (rounds >= TASKS_PER_TIMER_CHECK) {
             Runnable due = dueTimer();
             if (due != null) {
                 return due;
             }
             rounds = 0;
         }
-        OwnTask first = own.peekFirst();
-        if (first != null && first.ringCount <= ring.taken()) {
-            own.removeFirst();
+        LocalTask first = localTasks.peekFirst();
+        if (first != null && first.ringCount <= ring.consumedCount()) {
+            localTasks.removeFirst();
             return first.task;
         }
         Runnable task = ring.poll();
@@ -154,7 +162,8 @@ final class ThreadExecutor implements SerialExecutor {
 
     private void park() {
         isParked = true;
-        boolean isIdle = ring.taken() == ring.put() && newTimers.isEmpty() && !isClosed;
+        boolean isIdle =
+                ring.consumedCount() == ring.producedCount() && newTimers.isEmpty() && !isClosed;
         if (isIdle) {
             Timer first = timers.peek();
             if (first == null) {
@@ -163,7 +172,7 @@ final class ThreadExecutor implements SerialExecutor {
                 LockSupport.parkNanos(this, Math.max(1, first.dueNs - clock.monotonicNs()));
             }
         } else {
-            // A writer has its place and will fill it at once.
+            // A producer has claimed a slot and is about to fill it.
             Thread.onSpinWait();
         }
         isParked = false;
@@ -177,7 +186,7 @@ final class ThreadExecutor implements SerialExecutor {
         }
     }
 
-    /** A task with its time; runs itself unless cancelled. */
+    /** A scheduled task with its due time. It does nothing if cancelled. */
     private static final class Timer implements Runnable, Scheduled, Comparable<Timer> {
         private final long dueNs;
         private final long number;

@@ -23,7 +23,10 @@ public interface DiskUser {
         return List.of();
     }
 
-    /** Returns the running executors that must make progress, by a name as in an activity. */
+    /**
+     * Returns the running executors that must make progress, keyed by a name in the style of {@link
+     * DiskActivity#name}.
+     */
     Map<String, SerialExecutor> executors();
 
     /** Returns the other nodes that can take over one of this component's roles. */

@@ -1,4 +1,6 @@
-/** The progress of components that depend on the disk, by which a node detects a stall. */
+/**
+ * Progress reporting for disk-dependent components, which the node uses to detect a stalled disk.
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -18,6 +18,8 @@ public final class BatchBuilder {
     private long epochId;
 
     /**
+     * Creates a builder.
+     *
      * @param initialBytes the initial size of the off-heap buffer
      */
     public BatchBuilder(int initialBytes) {
@@ -47,7 +49,7 @@ public final class BatchBuilder {
         kinds = 0;
     }
 
-    /** Position in the log where the next entry will start. */
+    /** Returns the log position at which the next entry will start. */
     public long nextPosition() {
         return buffer.getLong(BatchRecord.POSITION_AT) + buffer.position();
     }
@@ -60,7 +62,7 @@ public final class BatchBuilder {
         return count;
     }
 
-    /** Bytes of the record so far, its header included. */
+    /** Returns the current length of the record in bytes, including its header. */
     public int length() {
         return buffer.position();
     }
@@ -69,9 +71,9 @@ public final class BatchBuilder {
      * Starts an entry.
      *
      * @param kind 1 to 62, see {@link EntryKind}
-     * @param bodyBytesMax the most that its body can take; the record must stay under {@link
+     * @param bodyBytesMax the maximum size of the body; the record must not exceed {@link
      *     BatchRecord#LENGTH_MAX}
-     * @return where to put the body, from its position on; valid until {@link #endEntry}
+     * @return the buffer to write the body to, at its position; valid until {@link #endEntry}
      */
     public ByteBuffer beginEntry(int kind, int version, int bodyBytesMax) {
         Check.that(entryAt == ENTRY_NONE, "entry begun inside an entry");
@@ -83,7 +85,7 @@ public final class BatchBuilder {
         return buffer;
     }
 
-    /** Ends the entry: its body is what was put since {@link #beginEntry}. */
+    /** Ends the entry, whose body consists of the bytes written since {@link #beginEntry}. */
     public void endEntry() {
         Check.that(entryAt != ENTRY_NONE, "no entry begun");
         int end = buffer.position();

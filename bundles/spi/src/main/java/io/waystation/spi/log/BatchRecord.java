@@ -44,7 +44,7 @@ public final class BatchRecord {
     public static final int HEADER_LENGTH = 48;
     public static final int ENTRY_HEADER_LENGTH = 12;
 
-    /** A record is at most this long. */
+    /** The maximum length of a record, in bytes. */
     public static final int LENGTH_MAX = 32 << 20;
 
     static final byte VERSION = 1;
@@ -64,11 +64,10 @@ public final class BatchRecord {
     }
 
     /**
-     * A view of a record from the buffer's position to its limit, its header checked but not its
-     * checksum.
+     * Returns a view of the record between the buffer's position and limit. Validates the header
+     * but not the checksum.
      *
-     * @throws WaystationException ({@code ERROR}) when these bytes cannot be a record of a version
-     *     that is known
+     * @throws WaystationException ({@code ERROR}) if the bytes are not a record of a known version
      */
     public static BatchRecord of(ByteBuffer buffer) {
         ByteBuffer bytes = buffer.slice();
@@ -91,12 +90,12 @@ public final class BatchRecord {
         return bytes.getLong(POSITION_AT);
     }
 
-    /** Where the next record starts. */
+    /** Returns the log position at which the next record starts. */
     public long endPosition() {
         return position() + length();
     }
 
-    /** Whether it can be the next record of a log that ends at a position. */
+    /** Returns whether this record can be appended to a log that ends at the given position. */
     public boolean follows(long end) {
         return position() == startBehind(end, bytes);
     }
@@ -137,12 +136,12 @@ public final class BatchRecord {
         return ((bytes.getLong(KINDS_AT) >>> kind) & 1) != 0;
     }
 
-    /** The whole record, from position 0 to the limit. */
+    /** Returns a view of the complete record, from index 0 to the limit. */
     public ByteBuffer bytes() {
         return bytes.duplicate();
     }
 
-    /** The checksum the record carries. */
+    /** Returns the checksum stored in the header. */
     public int crc() {
         return bytes.getInt(CRC_AT);
     }
@@ -152,7 +151,7 @@ public final class BatchRecord {
         return crc() == crcOf(bytes, bytes.limit());
     }
 
-    /** A cursor before the first entry. */
+    /** Returns a cursor positioned before the first entry. */
     public Entries entries() {
         return new Entries(bytes);
     }
@@ -161,11 +160,14 @@ public final class BatchRecord {
         return crcAround(record, 0, CRC_AT, length);
     }
 
-    /** CRC-32C of {@code [from, hole)} and of {@code [hole + 4, to)}. */
-    static int crcAround(ByteBuffer buffer, int from, int hole, int to) {
+    /**
+     * Returns the CRC-32C of {@code [from, to)}, excluding the 4-byte checksum field at {@code
+     * crcAt}.
+     */
+    static int crcAround(ByteBuffer buffer, int from, int crcAt, int to) {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.slice(from, hole - from));
-        crc.update(buffer.slice(hole + Integer.BYTES, to - hole - Integer.BYTES));
+        crc.update(buffer.slice(from, crcAt - from));
+        crc.update(buffer.slice(crcAt + Integer.BYTES, to - crcAt - Integer.BYTES));
         return (int) crc.getValue();
     }
 
@@ -218,12 +220,12 @@ public final class BatchRecord {
             return bytes.getInt(at);
         }
 
-        /** Position of the entry in the group's log. */
+        /** Returns the entry's position in the group's log. */
         public long position() {
             return bytes.getLong(POSITION_AT) + at;
         }
 
-        /** The entry, header included. */
+        /** Returns a slice with the entry, including its header. */
         public ByteBuffer entry() {
             return bytes.slice(at, length());
         }
@@ -232,7 +234,7 @@ public final class BatchRecord {
             return bytes.slice(at + ENTRY_HEADER_LENGTH, length() - ENTRY_HEADER_LENGTH);
         }
 
-        /** The bytes of the record; {@link #offset} says where this entry starts in them. */
+        /** Returns the record's buffer, in which this entry starts at {@link #offset}. */
         ByteBuffer recordBytes() {
             return bytes;
         }
@@ -243,9 +245,9 @@ public final class BatchRecord {
     }
 
     /**
-     * The entry in these bytes, if they are exactly one undamaged entry.
+     * Checks that the buffer contains exactly one intact entry.
      *
-     * @return its kind, or -1
+     * @return the entry's kind, or -1 if the length or checksum is wrong
      */
     public static int kindOfIntactEntry(ByteBuffer entry) {
         int at = entry.position();

@@ -1,8 +1,8 @@
 package io.waystation.spi.log;
 
 /**
- * Kinds of entries in a batch record; the numbers are part of the disk format, 1 to 62. A kind that
- * the store indexes has its layout here; the others belong to the broker.
+ * The kinds of entries in a batch record. The numbers, 1 to 62, are part of the disk format. This
+ * package defines the layout of the kinds that the store indexes; the broker defines the others.
  */
 public final class EntryKind {
     /** A message in its queue: {@link MessageEntry}. */
@@ -29,7 +29,7 @@ public final class EntryKind {
     /** A scheduled message was delivered or recalled, or its topic was deleted. */
     public static final int TIMER_END = 8;
 
-    /** A half message: waits for the end of its transaction. */
+    /** A half message, which is invisible until its transaction commits. */
     public static final int HALF = 9;
 
     /** A transaction check, with the time of the next one. */
@@ -76,7 +76,7 @@ public final class EntryKind {
     /** Offset resets that running consumers have yet to adopt, or have adopted. Feature level 2. */
     public static final int OFFSET_RESET = 41;
 
-    /** A command of another state machine, in a log of its own. */
+    /** A command of a state machine other than the broker's, which has its own log. */
     public static final int COMMAND = 62;
 
     private EntryKind() {}

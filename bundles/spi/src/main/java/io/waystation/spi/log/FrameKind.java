@@ -3,14 +3,15 @@ package io.waystation.spi.log;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 
-/** What a frame of the log carries. The tags are part of the disk format. */
+/** The payload type of a log frame. The tags are part of the disk format. */
 public enum FrameKind {
-    /** A batch record: takes its length in positions. */
+    /** A batch record, which advances the log position by its length. */
     RECORD(1),
-    /** Start of a term, or a place kept free by a strategy. Takes no position. */
+    /** The start of a term, or a strategy's placeholder. It does not advance the log position. */
     NO_OP(2),
     /**
-     * What a strategy writes for itself, such as the members of a Raft group. Takes no position.
+     * A strategy's own data, such as the members of a Raft group. It does not advance the log
+     * position.
      */
     CONFIGURATION(3);
 
@@ -25,7 +26,9 @@ public enum FrameKind {
     }
 
     /**
-     * @throws WaystationException ({@code FATAL}) for a tag that this version does not know
+     * Returns the kind with the given tag.
+     *
+     * @throws WaystationException ({@code FATAL}) if the tag is unknown to this version
      */
     public static FrameKind of(byte tag) {
         return switch (tag) {

@@ -25,7 +25,7 @@ import java.util.List;
  * @param endChecksum checksum of the last record; 0 if it is unknown or there is none
  */
 public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endChecksum) {
-    /** Older epochs are forgotten. */
+    /** The maximum number of epochs in a lineage; older ones are dropped. */
     public static final int EPOCHS_MAX = 128;
 
     /** The lineage of an empty log. */
@@ -83,7 +83,7 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
             return new Lineage(logId, epochs, record.endPosition(), record.crc());
         }
         if (id == 0) {
-            // An offset gap, which no master's writer created, is an epoch of its own.
+            // An offset gap has no epoch id, so it forms its own epoch with a derived id.
             id = ((long) record.crc() << Integer.SIZE) ^ record.position();
         }
         List<Epoch> next =
@@ -106,14 +106,18 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
                 common == other.endPosition ? Relation.EXTENSION : Relation.FORKED, common);
     }
 
-    /** Returns where the first of both logs leaves their newest common epoch, or 0. */
+    /**
+     * Returns the position at which the newest common epoch first ends in either log, or 0 if there
+     * is none.
+     */
     private long endOfCommonEpoch(Lineage other) {
         for (int own = epochs.size() - 1; own >= 0; own--) {
             int theirs = other.epochs.lastIndexOf(epochs.get(own));
             if (theirs >= 0) {
                 Epoch ownEnd = boundary(own + 1);
                 Epoch theirEnd = other.boundary(theirs + 1);
-                // A copy of a running master's memory continues its epoch with other records.
+                // A clone of a running master, such as a VM snapshot, continues the same epoch with
+                // different records.
                 boolean isContradicted =
                         ownEnd.startPosition == theirEnd.startPosition
                                 && ownEnd.previousChecksum != 0
@@ -143,7 +147,10 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
         return 0;
     }
 
-    /** Returns an epoch; after the last one, the end of the log in the form of an epoch. */
+    /**
+     * Returns the epoch at an index. Beyond the last epoch, returns a pseudo-epoch that starts at
+     * the log end.
+     */
     private Epoch boundary(int index) {
         return index < epochs.size() ? epochs.get(index) : new Epoch(0, endPosition, endChecksum);
     }

@@ -5,16 +5,16 @@ import io.waystation.spi.Term;
 import java.nio.ByteBuffer;
 
 /**
- * One entry of a strategy's log: the strategy's index and term around a payload.
+ * One entry of a strategy's log: a payload with the strategy's index and term.
  *
- * @param index of the strategy, from 1, without gaps
- * @param term under which it was written; never lower than the one before
- * @param payload a batch record for {@link FrameKind#RECORD}, else the strategy's own bytes, may be
- *     empty. From its position to its limit; whoever reads it leaves both as they are
+ * @param index the sequence number, starting at 1, without gaps
+ * @param term the term in which the frame was written; never lower than the previous frame's
+ * @param payload a batch record for {@link FrameKind#RECORD}, otherwise strategy-specific bytes,
+ *     possibly empty. Readers must not change its position or limit
  */
 public record LogFrame(long index, Term term, FrameKind kind, ByteBuffer payload) {
 
-    /** Whether it is a record in which a position lies. */
+    /** Returns whether this frame holds a record that contains the given log position. */
     public boolean covers(long position) {
         if (kind != FrameKind.RECORD) {
             return false;

@@ -11,6 +11,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface LogMeta {
 
     /**
+     * Returns a stored value, or null if there is none.
+     *
      * @param name 1 to 64 letters, digits, {@code -}
      */
     byte @Nullable [] get(String name);

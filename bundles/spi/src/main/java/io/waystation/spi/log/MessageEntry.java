@@ -30,12 +30,12 @@ public final class MessageEntry {
 
     private MessageEntry() {}
 
-    /** Names a queue in this group's log. */
+    /** Returns the key that identifies a queue in this group's log. */
     public static long queue(int topicNumber, int queueId) {
         return ((long) topicNumber << Integer.SIZE) | (queueId & 0xFFFF_FFFFL);
     }
 
-    /** Bytes in front of the stored message, the entry's header not included. */
+    /** Returns the number of bytes before the stored message, excluding the entry header. */
     public static int prefixLength(int keys) {
         return FIXED_LENGTH + keys * Long.BYTES;
     }
@@ -74,7 +74,7 @@ public final class MessageEntry {
         return entry.recordBytes().getLong(bodyAt(entry) + FIXED_LENGTH + key * Long.BYTES);
     }
 
-    /** The stored message inside a whole entry (header included); a slice. */
+    /** Returns a slice with the stored message, given a complete entry including its header. */
     public static ByteBuffer message(ByteBuffer entry) {
         int at = entry.position();
         int keys = entry.getShort(at + BatchRecord.ENTRY_HEADER_LENGTH + 20);

@@ -13,8 +13,8 @@ public final class MessageLimits {
     public static final int BODY_BYTES_MAX = 10 << 20;
 
     /**
-     * The stored form of one request. It must fit in a 17 MiB message between nodes, together with
-     * its headers and smaller records.
+     * The maximum stored size of one request. It must fit in a 17 MiB message between nodes,
+     * together with its headers and smaller records.
      */
     public static final int STORED_BYTES_MAX = 16 << 20;
 

@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * The log of one replica as its strategy sees it: frames by index, records by position.
+ * A strategy's view of one replica's log, which addresses frames by index and records by position.
  *
- * <p>Appending, truncating and resetting are for one thread at a time, the log's writer; reading is
- * for any thread. All may block for the device. A {@code FATAL} error means the replica must stop:
- * what is on the disk is no longer known.
+ * <p>Only one thread at a time, the log's writer, may append, truncate or reset; any thread may
+ * read. Methods may block on disk I/O. After a {@code FATAL} error the disk state is unknown and
+ * the replica must stop.
  *
- * <p>What has been {@linkplain io.waystation.spi.store.GroupStore#apply applied} was committed and
- * is never truncated by suffix.
+ * <p>{@linkplain io.waystation.spi.store.GroupStore#apply Applied} frames are committed, and suffix
+ * truncation never removes them.
  */
 @ProviderType
 public interface MessageLog {
 
-    /** What the log holds now. Does not block. */
+    /** Returns the log's current bounds. Does not block. */
     LogBounds bounds();
 
     /**
@@ -46,14 +46,14 @@ public interface MessageLog {
      */
     void force(Runnable durable);
 
-    /** {@link #append(List)} and {@link #force}. */
+    /** Appends frames and fsyncs them, by calling {@link #append(List)} and {@link #force}. */
     default void append(List<LogFrame> frames, Runnable durable) {
         append(frames);
         force(durable);
     }
 
     /**
-     * The last frame known to have been applied, and so the lowest index that {@link
+     * Returns the index of the last frame known to be applied, which is the lowest that {@link
      * #truncateSuffix} accepts; 0 if unknown. After a crash it can be ahead of the store's applied
      * index.
      */
@@ -94,7 +94,7 @@ public interface MessageLog {
                         .iterator();
     }
 
-    /** The index of the frame whose record covers a position, or -1. */
+    /** Returns the index of the frame whose record contains a position, or -1 if there is none. */
     long indexOf(long position);
 
     LogMeta meta();

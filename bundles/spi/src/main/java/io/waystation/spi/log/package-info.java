@@ -1,4 +1,7 @@
-/** The one log of a group: batch records, the frames around them, and the log that keeps them. */
+/**
+ * The log of a broker group: the batch record format, the frames that wrap records, and the
+ * interface that stores them.
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -26,7 +26,7 @@ public record Era(
         LogEnd start,
         Map<NodeId, String> founders) {
 
-    /** Before the first change of strategy. */
+    /** The initial strategy epoch, which lasts until the first change of strategy. */
     public static final Era FIRST = new Era("", false, Term.NONE, LogEnd.EMPTY, Map.of());
 
     public Era {

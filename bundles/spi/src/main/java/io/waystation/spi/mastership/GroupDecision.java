@@ -57,7 +57,7 @@ public record GroupDecision(
         return node.equals(master);
     }
 
-    /** The number of a member's registration; 0 for a node that has none. */
+    /** Returns a member's registration number, or 0 if the node has none. */
     public long registration(NodeId node) {
         return members.getOrDefault(node, 0L);
     }

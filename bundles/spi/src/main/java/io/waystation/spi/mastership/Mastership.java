@@ -15,17 +15,17 @@ import java.util.function.Consumer;
 @ProviderType
 public interface Mastership {
 
-    /** For a group that has no controller: nothing is ever decided. */
+    /** A no-op implementation for a group without a controller. It never delivers a decision. */
     Mastership NONE =
             new Mastership() {
                 @Override
                 public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-                    // Nobody decides.
+                    // There is no controller to register with.
                 }
 
                 @Override
                 public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-                    // Nobody decides.
+                    // There is no controller to change the in-sync set.
                 }
 
                 @Override
@@ -35,7 +35,7 @@ public interface Mastership {
 
                 @Override
                 public void leave() {
-                    // Was never there.
+                    // There is no registration to end.
                 }
             };
 
@@ -51,13 +51,14 @@ public interface Mastership {
     void join(LogEnd end, Consumer<GroupDecision> decisions);
 
     /**
-     * Reports whether this incarnation has been compared with a master's log and has all that it
-     * committed. A disk can return older than it was, so the controller elects among unverified
-     * replicas only when the whole in-sync set has reported, or after a bounded wait. Pass false
-     * before {@link #join}; a replica that never calls this counts as verified.
+     * Reports whether this incarnation has been compared with a master's log and has all of that
+     * master's committed records. A disk can be rolled back to an older state, so the controller
+     * elects among unverified replicas only when the whole in-sync set has reported, or after a
+     * bounded wait. Pass false before {@link #join}; a replica that never calls this counts as
+     * verified.
      */
     default void setVerified(boolean isVerified) {
-        // Nobody decides.
+        // The default implementation has no controller to notify.
     }
 
     /**
@@ -65,7 +66,7 @@ public interface Mastership {
      * per incarnation.
      */
     default void takeOrders(SelfElectedReplica replica) {
-        // Nobody orders.
+        // The default implementation has no controller that supplies a desired state.
     }
 
     /**
@@ -96,8 +97,8 @@ public interface Mastership {
 
     /**
      * Starts a hand-over to an in-sync replica. A decision reports success; otherwise this master
-     * resumes after two seconds. A {@linkplain #takeOrders self-electing} replica is told to do it
-     * itself.
+     * resumes after two seconds. A {@linkplain #takeOrders self-electing} replica is instructed to
+     * perform the hand-over itself.
      *
      * @return false if this replica is neither a controller-elected master nor self-electing
      */
@@ -120,7 +121,7 @@ public interface Mastership {
      * @param common the last frame that both logs have; this log must have no record after it
      */
     default void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
-        // Nobody decides.
+        // The default implementation has no controller to notify.
     }
 
     /**
@@ -128,12 +129,12 @@ public interface Mastership {
      * Retried until the controller announces a new {@link Era}.
      */
     default void changeStrategy(NextEra next) {
-        // Nobody decides.
+        // The default implementation has no controller to notify.
     }
 
     /** Records in the election history that this master accepts messages. */
     default void serves(Term term) {
-        // Nobody remembers.
+        // The default implementation keeps no election history.
     }
 
     /**
@@ -141,7 +142,7 @@ public interface Mastership {
      * a term.
      */
     default void cutOff(Term term, long messages) {
-        // Nobody remembers.
+        // The default implementation keeps no election history.
     }
 
     /** Ends participation; nothing more is sent or delivered for this replica. */

@@ -32,7 +32,7 @@ public interface MastershipProvider {
      * for it. It holds until the next {@link #open} of that group. Never blocks.
      */
     default void reportUnavailable(GroupName group) {
-        // Nobody decides.
+        // The default implementation has no controller to notify.
     }
 
     /**
@@ -42,6 +42,6 @@ public interface MastershipProvider {
      * @param placements called on any thread; must not block
      */
     default void watch(Consumer<Placement> placements) {
-        // Nobody decides.
+        // The default implementation has no controller that supplies placements.
     }
 }

@@ -11,14 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The {@link Era} that a replica is in, as it keeps it beside its log.
+ * A replica's current strategy epoch ({@link Era}), as stored in its log metadata.
  *
  * @param strategy as in {@link Era}
  * @param since as in {@link Era}
  * @param start as in {@link Era}
  * @param founders as in {@link Era}
- * @param isFounder whether this replica is one of them, with the data that it had then
- * @param committedIndex up to which this log was known to be committed when the replica entered
+ * @param isFounder whether this replica is an initial member and still has the data that it had at
+ *     the start of the epoch
+ * @param committedIndex the last index known to be committed when the replica entered the epoch
  */
 public record ReplicaEra(
         String strategy,
@@ -42,11 +43,11 @@ public record ReplicaEra(
 
     /** Loads the saved epoch, or returns the first one. */
     public static ReplicaEra of(LogMeta meta) {
-        byte[] kept = meta.get(NAME);
-        if (kept == null) {
+        byte[] saved = meta.get(NAME);
+        if (saved == null) {
             return FIRST;
         }
-        String[] lines = new String(kept, StandardCharsets.UTF_8).split("\n", -1);
+        String[] lines = new String(saved, StandardCharsets.UTF_8).split("\n", -1);
         return new ReplicaEra(
                 lines[0],
                 new Term(Long.parseLong(lines[1])),

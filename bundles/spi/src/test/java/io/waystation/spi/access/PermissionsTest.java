@@ -17,7 +17,7 @@ import java.util.Map;
 final class PermissionsTest {
 
     @Test
-    void whatMeansANameMostCloselyCounts() {
+    void mostSpecificRuleWins() {
         Permissions permissions =
                 new Permissions(
                         Map.of("orders", PUB, "orders*", SUB, "orders-old*", DENY, "*", PUB_SUB));
@@ -28,12 +28,12 @@ final class PermissionsTest {
     }
 
     @Test
-    void whatNothingMeansIsDenied() {
+    void deniesUnmatchedName() {
         assertEquals(DENY, new Permissions(Map.of("orders", PUB)).of("order"));
     }
 
     @Test
-    void haveRocketMqsWords() {
+    void usesRocketMqNotation() {
         for (Permission permission : Permission.values()) {
             assertEquals(permission, Permission.of(permission.toString()));
         }

@@ -35,8 +35,8 @@ final class ThreadExecutorTest {
         List<List<Integer>> seen = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (int w = 0; w < writers; w++) {
-            List<Integer> mine = new ArrayList<>();
-            seen.add(mine);
+            List<Integer> executed = new ArrayList<>();
+            seen.add(executed);
             threads.add(
                     Thread.ofPlatform()
                             .start(
@@ -47,7 +47,7 @@ final class ThreadExecutorTest {
                                                     () -> {
                                                         overlaps.addAndGet(
                                                                 running.getAndIncrement());
-                                                        mine.add(number);
+                                                        executed.add(number);
                                                         running.decrementAndGet();
                                                     })) {
                                                 Thread.onSpinWait();
@@ -60,16 +60,16 @@ final class ThreadExecutorTest {
         }
         executor.close();
         assertEquals(0, overlaps.get());
-        for (List<Integer> mine : seen) {
-            assertEquals(tasks, mine.size());
+        for (List<Integer> executed : seen) {
+            assertEquals(tasks, executed.size());
             for (int i = 0; i < tasks; i++) {
-                assertEquals(i, mine.get(i));
+                assertEquals(i, executed.get(i));
             }
         }
     }
 
     @Test
-    void refusesWhatIsBeyondItsBoundButTakesItsOwnInOrder() throws Exception {
+    void rejectsExternalTasksWhenFullButAcceptsOwnInOrder() throws Exception {
         CountDownLatch block = new CountDownLatch(1);
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
@@ -84,19 +84,19 @@ final class ThreadExecutorTest {
                     executor.execute(done::countDown);
                 });
         assertTrue(blocked.await(180, TimeUnit.SECONDS));
-        int taken = 0;
-        while (executor.execute(() -> order.add("other")) && taken < 10_000) {
-            taken++;
+        int accepted = 0;
+        while (executor.execute(() -> order.add("other")) && accepted < 10_000) {
+            accepted++;
         }
-        assertEquals(64, taken);
+        assertEquals(64, accepted);
         block.countDown();
         assertTrue(done.await(180, TimeUnit.SECONDS));
-        assertEquals(64, order.indexOf("own"), "what came first runs first");
+        assertEquals(64, order.indexOf("own"), "tasks must run in submission order");
         assertEquals(1_064, order.size());
     }
 
     @Test
-    void runsTimersNotEarly() throws Exception {
+    void neverRunsTimersEarly() throws Exception {
         CountDownLatch done = new CountDownLatch(1);
         long start = System.nanoTime();
         executor.schedule(TimeUnit.MILLISECONDS.toNanos(60), done::countDown);
@@ -104,7 +104,7 @@ final class ThreadExecutorTest {
         assertTrue(System.nanoTime() - start >= TimeUnit.MILLISECONDS.toNanos(60));
     }
 
-    /** By a clock that is set, so that a slow machine cannot change which is due first. */
+    /** Uses a manual clock, so that a slow machine cannot change which timer is due first. */
     @Test
     void runsTimersInTheOrderOfTheirTimes() throws Exception {
         AtomicLong nowNs = new AtomicLong();
@@ -125,10 +125,10 @@ final class ThreadExecutorTest {
         ThreadExecutor timers =
                 new ThreadExecutor("timers", 16, clock, (name, failure) -> failures.add(name));
         try {
-            timers.schedule(60, () -> note(order, 2, done));
-            timers.schedule(30, () -> note(order, 1, done));
+            timers.schedule(60, () -> recordRun(order, 2, done));
+            timers.schedule(30, () -> recordRun(order, 1, done));
             timers.schedule(10, () -> order.add(3)).cancel();
-            // Whatever looks for timers after this task finds all of them.
+            // After this task has run, all three timers are visible to the executor thread.
             CountDownLatch scheduled = new CountDownLatch(1);
             timers.execute(scheduled::countDown);
             assertTrue(scheduled.await(180, TimeUnit.SECONDS));
@@ -141,13 +141,13 @@ final class ThreadExecutorTest {
         }
     }
 
-    private static void note(List<Integer> order, int number, CountDownLatch done) {
+    private static void recordRun(List<Integer> order, int number, CountDownLatch done) {
         order.add(number);
         done.countDown();
     }
 
     @Test
-    void goesOnAfterATaskThatThrowsAndTellsIt() throws Exception {
+    void reportsTaskExceptionAndContinues() throws Exception {
         CountDownLatch done = new CountDownLatch(1);
         executor.execute(
                 () -> {
@@ -159,7 +159,7 @@ final class ThreadExecutorTest {
     }
 
     @Test
-    void runsWhatIsQueuedBeforeItCloses() {
+    void runsQueuedTasksBeforeClosing() {
         AtomicInteger ran = new AtomicInteger();
         for (int i = 0; i < 50; i++) {
             executor.execute(
@@ -174,14 +174,14 @@ final class ThreadExecutorTest {
         assertFalse(executor.execute(ran::incrementAndGet));
     }
 
-    /** Who is told that a task was taken may wait for it. */
+    /** A caller may wait for a task that was accepted, so every accepted task must run. */
     @Test
-    void runsWhatItHasTakenWhileItWasClosed() throws Exception {
+    void runsTasksAcceptedConcurrentlyWithClose() throws Exception {
         for (int round = 0; round < 1_000; round++) {
             ThreadEnvironment environment = new ThreadEnvironment((name, failure) -> {});
             SerialExecutor closing = environment.executor("closing", 64);
             AtomicInteger ran = new AtomicInteger();
-            AtomicInteger taken = new AtomicInteger();
+            AtomicInteger accepted = new AtomicInteger();
             CountDownLatch begun = new CountDownLatch(1);
             Thread writer =
                     Thread.ofPlatform()
@@ -189,7 +189,7 @@ final class ThreadExecutorTest {
                                     () -> {
                                         for (int i = 0; i < 2_000; i++) {
                                             if (closing.execute(ran::incrementAndGet)) {
-                                                taken.incrementAndGet();
+                                                accepted.incrementAndGet();
                                             }
                                             begun.countDown();
                                         }
@@ -197,7 +197,7 @@ final class ThreadExecutorTest {
             begun.await();
             closing.close();
             writer.join();
-            assertEquals(taken.get(), ran.get());
+            assertEquals(accepted.get(), ran.get());
         }
     }
 

@@ -61,7 +61,7 @@ final class BatchRecordTest {
     }
 
     @Test
-    void noticesEveryFlippedBit() {
+    void detectsEveryFlippedBit() {
         BatchRecord record = twoEntries();
         ByteBuffer copy = ByteBuffer.allocate(record.length()).put(record.bytes()).flip();
         for (int bit = 0; bit < record.length() * Byte.SIZE; bit++) {
@@ -73,7 +73,7 @@ final class BatchRecordTest {
     }
 
     @Test
-    void tellsAnIntactEntryFromADamagedOne() {
+    void distinguishesIntactFromCorruptEntry() {
         BatchRecord.Entries entries = twoEntries().entries();
         assertTrue(entries.next());
         ByteBuffer copy = ByteBuffer.allocate(entries.length()).put(entries.entry()).flip();
@@ -86,7 +86,7 @@ final class BatchRecordTest {
     }
 
     @Test
-    void refusesAnEntryThatReachesOutOfItsRecord() {
+    void rejectsEntryExtendingBeyondRecord() {
         builder.begin(0, 1);
         builder.beginEntry(EntryKind.TRIM, 1, 8).putLong(1);
         builder.endEntry();

@@ -19,11 +19,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Where a broadcasting member is in each queue, which no broker knows: in memory, and in a file if
- * it has one. A line for each queue: topic, broker group, number, offset, with a space between
- * them. Any thread; {@link #write} one at a time.
+ * The offsets of a broadcasting consumer, which brokers do not store. They are kept in memory and
+ * optionally in a file. The file has one line per queue with the topic, broker group, queue id and
+ * offset, separated by spaces. Thread-safe, except that calls of {@link #write} must not overlap.
  */
-final class OwnOffsets {
+final class LocalOffsets {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
     private static final int FIELDS = 4;
@@ -33,11 +33,11 @@ final class OwnOffsets {
     private volatile boolean changed;
 
     /**
-     * Reads the file, if it is there.
+     * Loads the offset file if it exists.
      *
-     * @throws IllegalArgumentException if it is not one of these, or cannot be read
+     * @throws IllegalArgumentException if the file is malformed or unreadable
      */
-    OwnOffsets(@Nullable Path file) {
+    LocalOffsets(@Nullable Path file) {
         this.file = file;
         if (file != null && Files.exists(file)) {
             try {
@@ -69,7 +69,7 @@ final class OwnOffsets {
         changed = true;
     }
 
-    /** Replaces the file if something has changed; what fails is tried again the next time. */
+    /** Replaces the file if an offset has changed. A failed write is retried on the next call. */
     void write() {
         if (file == null || !changed) {
             return;

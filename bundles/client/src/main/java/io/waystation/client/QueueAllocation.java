@@ -7,18 +7,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Which queues are whose: RocketMQ's averaging, in which every member counts the same lists the
- * same way, so that members of both kinds can share a group. Stateless.
+ * Assigns queues to group members with RocketMQ's average allocation strategy. Every member
+ * computes the assignment from the same sorted lists, so Waystation and RocketMQ clients can share
+ * a group. Stateless.
  */
-final class Allocation {
+final class QueueAllocation {
 
-    private Allocation() {}
+    private QueueAllocation() {}
 
     /**
-     * The queues of one member: consecutive ones, the first members have one more each where they
-     * cannot be shared evenly.
+     * Returns the consecutive queues assigned to one member. If the queues do not divide evenly,
+     * the first members get one more each.
      *
-     * @param queues all of a topic, in {@link TopicRoute#ORDER}
+     * @param queues all queues of a topic, in {@link TopicRoute#ORDER}
      * @param members the ids of all members, in any order
      */
     static List<MessageQueue> average(
@@ -30,9 +31,9 @@ final class Allocation {
             return Collections.emptyList();
         }
         int share = queues.size() / sorted.size();
-        int rest = queues.size() % sorted.size();
-        int from = index * share + Math.min(index, rest);
-        int count = share + (index < rest ? 1 : 0);
+        int remainder = queues.size() % sorted.size();
+        int from = index * share + Math.min(index, remainder);
+        int count = share + (index < remainder ? 1 : 0);
         return queues.subList(from, from + count);
     }
 }
