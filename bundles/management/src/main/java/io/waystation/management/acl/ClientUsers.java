@@ -45,7 +45,7 @@ public final class ClientUsers {
     /** Returns all client users, sorted by access key. */
     public List<ClientUser> list() {
         return context.read(
-                SEE_CLIENT_USERS, () -> StoredClientUsers.visibleUsers(shared.now().values()));
+                SEE_CLIENT_USERS, () -> StoredClientUsers.visibleUsers(shared.current().values()));
     }
 
     /** Returns whether access control is on, and which clients it rejects or would reject. */
@@ -54,7 +54,7 @@ public final class ClientUsers {
                 SWITCH_ACCESS_CONTROL,
                 () ->
                         new AccessControl(
-                                StoredClientUsers.isOn(shared.now().values()),
+                                StoredClientUsers.isOn(shared.current().values()),
                                 SeenClient.of(
                                         reader.queryReplicas(Admin::clients).values().stream()
                                                 .flatMap(List::stream)

@@ -181,12 +181,12 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         synchronized (this) {
             if (!isRestoring(data)
                     && !cached.isEmpty()
-                    && StoredClientUsers.of(console.now().values()).isEmpty()
-                    && (isStandalone || console.now().revision() == 0)) {
+                    && StoredClientUsers.of(console.current().values()).isEmpty()
+                    && (isStandalone || console.current().revision() == 0)) {
                 restoreTo(console);
             }
             if (isStandalone) {
-                source = console::now;
+                source = console::current;
             }
         }
         if (isStandalone) {

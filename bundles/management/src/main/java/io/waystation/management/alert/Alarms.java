@@ -49,7 +49,7 @@ public final class Alarms {
                 () -> {
                     List<AlarmReceiver> receivers =
                             AlarmReceiver.KINDS.stream()
-                                    .map(kind -> kind.apply(settings.now()))
+                                    .map(kind -> kind.apply(settings.current()))
                                     .flatMap(Optional::stream)
                                     .toList();
                     if (receivers.isEmpty()) {

@@ -47,8 +47,9 @@ public final class Certificates {
     public static void recordExpiry(KeyValueCache shared, String node, long untilMs) {
         Map<String, String> desired =
                 Map.of(KEY + node, untilMs == 0 ? "" : Long.toString(untilMs));
-        if (!isStored(shared.now(), desired)) {
-            shared.changeAtLeastHere(stored -> isStored(stored, desired) ? Map.of() : desired);
+        if (!isStored(shared.current(), desired)) {
+            shared.changeWithLocalFallback(
+                    stored -> isStored(stored, desired) ? Map.of() : desired);
         }
     }
 

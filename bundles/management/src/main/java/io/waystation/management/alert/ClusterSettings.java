@@ -39,7 +39,7 @@ public final class ClusterSettings {
         return context.read(
                 SEE_SETTINGS,
                 () -> {
-                    KeyValues now = shared.now();
+                    KeyValues now = shared.current();
                     Map<Setting, String> all = new EnumMap<>(Setting.class);
                     for (Setting setting : Setting.values()) {
                         all.put(setting, setting.displayValue(setting.in(now)));
@@ -83,7 +83,7 @@ public final class ClusterSettings {
                 CHANGE_SETTINGS,
                 new Change(
                         changes.keySet().toString(),
-                        recorded(changes, (setting, text) -> setting.in(shared.now())),
+                        recorded(changes, (setting, text) -> setting.in(shared.current())),
                         recorded(changes, (setting, text) -> text)),
                 () -> {
                     changes.forEach(Setting::check);

@@ -49,12 +49,12 @@ public final class Accounts {
     }
 
     public boolean isEmpty() {
-        return all(store.now()).isEmpty();
+        return all(store.current()).isEmpty();
     }
 
     /** Returns an account from this node's cached copy. */
     public Optional<Account> find(String name) {
-        return find(store.now(), name);
+        return find(store.current(), name);
     }
 
     private static Optional<Account> find(KeyValues in, String name) {
@@ -177,7 +177,7 @@ public final class Accounts {
      */
     private Account updateFailures(String name, UnaryOperator<Account> update) {
         Account[] result = new Account[1];
-        store.changeAtLeastHere(
+        store.changeWithLocalFallback(
                 stored -> {
                     Account account = find(stored, name).orElseThrow(Accounts::wrongCredentials);
                     result[0] = update.apply(account);
@@ -201,7 +201,7 @@ public final class Accounts {
 
     List<User> list() {
         long nowMs = clock.millis();
-        return all(store.now()).stream()
+        return all(store.current()).stream()
                 .map(
                         account ->
                                 new User(

@@ -28,13 +28,13 @@ public record ApiTokenStore(KeyValueCache store) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");
 
     List<ApiToken> list() {
-        return tokens(store.now().values()).values().stream()
+        return tokens(store.current().values()).values().stream()
                 .sorted(Comparator.comparing(ApiToken::name))
                 .toList();
     }
 
     public Optional<ApiToken> find(String secret) {
-        return Optional.ofNullable(store.now().values().get(key(secret)))
+        return Optional.ofNullable(store.current().values().get(key(secret)))
                 .map(ApiTokenStore::decode);
     }
 

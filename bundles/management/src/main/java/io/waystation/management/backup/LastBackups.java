@@ -39,7 +39,7 @@ public final class LastBackups {
     }
 
     static void recordResult(KeyValueCache shared, String group, boolean isSuccess, long nowMs) {
-        shared.changeAtLeastHere(
+        shared.changeWithLocalFallback(
                 stored -> {
                     Last last = Last.of(stored, group);
                     Last next =

@@ -170,6 +170,6 @@ public final class Voters {
     }
 
     private ControllerView view() {
-        return controller.view().orElseThrow(Controller::alone);
+        return controller.view().orElseThrow(Controller::standaloneError);
     }
 }

@@ -246,7 +246,7 @@ public final class ClusterConfiguration {
     public void changeFor(GroupReader.Reading reading, String key, Optional<String> value) {
         ControllerView view = reading.view();
         if (view == null) {
-            throw Controller.alone();
+            throw Controller.standaloneError();
         }
         changeFor(view, key, value);
     }
@@ -312,6 +312,6 @@ public final class ClusterConfiguration {
      *     leader
      */
     public ControllerView view() {
-        return controller.view().orElseThrow(Controller::alone);
+        return controller.view().orElseThrow(Controller::standaloneError);
     }
 }

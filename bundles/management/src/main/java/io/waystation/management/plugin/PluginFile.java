@@ -17,22 +17,23 @@ import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 
 /**
- * A jar that somebody wants to install, looked at before it is.
+ * The manifest data of an uploaded plugin jar, read before it is installed.
  *
- * @param symbolicName of the bundle
- * @param sha256 hexadecimal, to be compared with what its maker says
+ * @param symbolicName the bundle's symbolic name
+ * @param sha256 the file's hash in hexadecimal, for comparison with the one that its vendor
+ *     publishes
  */
 public record PluginFile(String symbolicName, String version, String imports, String sha256) {
 
-    /** Larger ones are refused. */
+    /** Maximum size of a plugin jar. */
     public static final int BYTES_MAX = 64 << 20;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,200}");
 
     /**
-     * Reads its manifest.
+     * Reads a jar's manifest.
      *
-     * @throws ManagementException INVALID when it is no OSGi bundle
+     * @throws ManagementException INVALID if the jar is not an OSGi bundle
      */
     public static PluginFile read(byte[] jar) {
         if (jar.length > BYTES_MAX) {

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One call into a plugin, with a deadline. It has a platform thread, because a plugin that loops
- * would starve virtual threads. Thread-safe.
+ * One call into a plugin, with a deadline. It runs on a platform thread, because a plugin that
+ * loops would starve virtual threads. Thread-safe.
  */
 final class PluginInvocation<T> {
     private static final Logger LOG = LoggerFactory.getLogger(PluginInvocation.class);
@@ -38,9 +38,9 @@ final class PluginInvocation<T> {
     }
 
     /**
-     * Waits until the deadline at most. The call itself is not cancelled.
+     * Waits for the result until the deadline. The call itself is not cancelled.
      *
-     * @throws ManagementException if the call fails or is overdue
+     * @throws ManagementException if the call fails or times out
      */
     T await() {
         try {

@@ -3,17 +3,17 @@ package io.waystation.management.plugin;
 import java.util.List;
 
 /**
- * What a plugin shows of itself.
+ * The content of a plugin's console panel.
  *
- * @param plugin symbolic name of its bundle
- * @param title empty when there is a problem
- * @param isCut whether the plugin gave more than is shown of a panel
- * @param problem that kept the panel from answering; empty when there is none
+ * @param plugin the symbolic name of the plugin's bundle
+ * @param title the panel's title; empty if reading the panel failed
+ * @param isCut whether the content was truncated to the display limits
+ * @param problem the reason why the panel could not be read; otherwise empty
  */
 public record PluginPanel(
         String plugin, String title, List<Part> parts, boolean isCut, String problem) {
 
-    /** A panel shows them below each other. */
+    /** A block of a panel's content. Blocks are displayed one below the other. */
     public sealed interface Part {}
 
     /** A paragraph. */
@@ -22,7 +22,7 @@ public record PluginPanel(
     /**
      * A table.
      *
-     * @param rows each with as many texts as the header
+     * @param rows the rows, each with as many cells as the header
      */
     public record Table(List<String> header, List<List<String>> rows) implements Part {}
 }

@@ -43,7 +43,7 @@ final class PluginServices<S, T> {
     /**
      * Polls all services in parallel and returns their results, highest ranking first.
      *
-     * @param fallback gives the result for a plugin that fails or is overdue
+     * @param fallback provides the result for a plugin that fails or times out
      */
     Map<ServiceReference<S>, T> poll(BiFunction<String, ManagementException, T> fallback) {
         Map<ServiceReference<S>, PluginInvocation<T>> polls = new LinkedHashMap<>();
@@ -82,7 +82,10 @@ final class PluginServices<S, T> {
         }
     }
 
-    /** Also gets the service on the call's thread: activating it runs the plugin's code. */
+    /**
+     * Starts a call to a service. The service is also obtained on the call's thread, because
+     * activating it runs the plugin's code.
+     */
     <R> PluginInvocation<R> start(
             ServiceReference<S> reference, long limitMs, Call<S, R> call, Runnable onEnd) {
         Bundle bundle = reference.getBundle();

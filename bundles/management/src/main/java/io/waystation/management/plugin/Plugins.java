@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Plugins of this node, for one operator. Any thread. */
+/** Manages this node's plugins on behalf of one operator. Thread-safe. */
 public final class Plugins {
 
     public static final Action SEE_PLUGINS = Action.of("SEE_PLUGINS", Role.VIEWER);
@@ -32,21 +32,23 @@ public final class Plugins {
 
     private final ActionContext context;
     private final BundleContext container;
-    private final Path folder;
+    private final Path directory;
     private final PluginPanels panels;
 
     /**
-     * @param folder of this node's own plugins, which the container watches
+     * Creates the feature for one session.
+     *
+     * @param directory this node's plugin directory, which the container watches
      */
     public Plugins(
-            ActionContext context, BundleContext container, Path folder, PluginPanels panels) {
+            ActionContext context, BundleContext container, Path directory, PluginPanels panels) {
         this.context = context;
         this.container = container;
-        this.folder = folder;
+        this.directory = directory;
         this.panels = panels;
     }
 
-    /** What is installed from a plugin folder: the node's own or that of the installation. */
+    /** Returns the bundles installed from the node's or the installation's plugin directory. */
     public List<Plugin> list() {
         return context.read(
                 SEE_PLUGINS,
@@ -58,13 +60,17 @@ public final class Plugins {
     }
 
     /**
-     * What plugins show of themselves now. One that fails or is slow is among them, and says so.
+     * Returns the current console panels of all plugins. A panel that fails or times out is
+     * included with its error.
      */
     public List<PluginPanel> panels() {
         return context.read(SEE_PLUGINS, panels::read);
     }
 
-    /** What the container took from a watched folder it names by the file's address. */
+    /**
+     * Returns a bundle's jar file if it was installed from a watched directory, in which case its
+     * location is a {@code file:} URL.
+     */
     private static Optional<Path> file(Bundle bundle) {
         String location = bundle.getLocation();
         return location.startsWith("file:") && location.endsWith(".jar")
@@ -80,7 +86,7 @@ public final class Plugins {
                 state(bundle),
                 String.valueOf(file.getFileName()),
                 sha256(file),
-                file.startsWith(folder));
+                file.startsWith(directory));
     }
 
     private static String state(Bundle bundle) {
@@ -103,19 +109,19 @@ public final class Plugins {
     }
 
     /**
-     * What a jar is that could be installed.
+     * Returns the manifest data of a jar without installing it.
      *
-     * @throws ManagementException INVALID when it is no OSGi bundle
+     * @throws ManagementException INVALID if the jar is not an OSGi bundle
      */
     public PluginFile previewInstall(byte[] jar) {
         return context.preview(INSTALL_PLUGIN, () -> PluginFile.read(jar));
     }
 
     /**
-     * Puts a jar into the node's plugin folder; within a few seconds the container takes it. One of
-     * the same symbolic name is replaced.
+     * Writes a jar to the node's plugin directory, from which the container installs it within a
+     * few seconds. It replaces a plugin with the same symbolic name.
      *
-     * @throws ManagementException INVALID when it is no OSGi bundle
+     * @throws ManagementException INVALID if the jar is not an OSGi bundle
      */
     public PluginFile install(byte[] jar) {
         PluginFile file = PluginFile.read(jar);
@@ -126,27 +132,30 @@ public final class Plugins {
         return file;
     }
 
-    /** The watcher sees the whole file or none: drafts do not end in {@code .jar}. */
+    /**
+     * Writes the jar atomically. The directory watcher ignores the temporary file, whose name does
+     * not end in {@code .jar}.
+     */
     private void write(PluginFile file, byte[] jar) {
         try {
-            DurableFiles.replace(folder.resolve(file.symbolicName() + ".jar"), jar);
+            DurableFiles.replace(directory.resolve(file.symbolicName() + ".jar"), jar);
         } catch (IOException e) {
             throw new ManagementException(Reason.FAILED, "Cannot write the plugin: " + e, e);
         }
     }
 
-    /** Starts one that was stopped. */
+    /** Starts a stopped plugin. */
     public void start(Plugin plugin) {
         change(START_PLUGIN, plugin, Bundle::start);
     }
 
-    /** Stops one, until it is started again or the node is. */
+    /** Stops a plugin until it is started again or the node restarts. */
     public void stop(Plugin plugin) {
         change(STOP_PLUGIN, plugin, Bundle::stop);
     }
 
     private interface BundleChange {
-        void make(Bundle bundle) throws BundleException;
+        void apply(Bundle bundle) throws BundleException;
     }
 
     private void change(Action action, Plugin plugin, BundleChange change) {
@@ -155,7 +164,7 @@ public final class Plugins {
                 new Change(plugin.symbolicName(), plugin.state(), ""),
                 () -> {
                     try {
-                        change.make(bundle(plugin));
+                        change.apply(bundle(plugin));
                     } catch (BundleException e) {
                         throw new ManagementException(
                                 Reason.FAILED, plugin.symbolicName() + ": " + e.getMessage(), e);
@@ -163,7 +172,10 @@ public final class Plugins {
                 });
     }
 
-    /** Only what comes from a plugin folder can be touched. */
+    /**
+     * Returns a plugin's bundle. Only bundles from a plugin directory are found, so that no other
+     * bundle can be changed.
+     */
     private Bundle bundle(Plugin plugin) {
         return Optional.ofNullable(container.getBundle(plugin.id()))
                 .filter(bundle -> plugin.symbolicName().equals(bundle.getSymbolicName()))
@@ -175,14 +187,14 @@ public final class Plugins {
                                         "There is no plugin " + plugin.symbolicName()));
     }
 
-    /** Deletes its file; within a few seconds the container drops it. */
+    /** Deletes a plugin's jar. The container uninstalls the bundle within a few seconds. */
     public void remove(Plugin plugin) {
         context.change(
                 REMOVE_PLUGIN,
                 new Change(plugin.symbolicName(), plugin.version(), ""),
                 () -> {
                     Path file = file(bundle(plugin)).orElseThrow();
-                    if (!file.startsWith(folder)) {
+                    if (!file.startsWith(directory)) {
                         throw new ManagementException(
                                 Reason.INVALID,
                                 "The plugin is part of the installation and cannot be removed");

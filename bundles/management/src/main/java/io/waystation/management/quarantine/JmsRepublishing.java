@@ -20,13 +20,16 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Republishes one page of a tail's JMS messages. The broker remembers the progress. Not
+ * Republishes one page of a quarantined tail's JMS messages. The broker tracks the progress. Not
  * thread-safe.
  */
 final class JmsRepublishing implements Predicate<byte[]> {
     private static final int PAGE_MESSAGES = 500;
 
-    /** Ends a page early, so that large messages do not exceed the request timeout. */
+    /**
+     * The size at which a page ends early, so that large messages do not exceed the request
+     * timeout.
+     */
     private static final int PAGE_BYTES = 64 << 20;
 
     private final Admin admin;
@@ -51,7 +54,8 @@ final class JmsRepublishing implements Predicate<byte[]> {
     @Override
     public boolean test(byte[] encoded) {
         if (number == 0) {
-            // Unlike the tail's id, its first message is the same on every replica.
+            // The first message identifies the tail because, unlike the tail's id, it is the same
+            // on every replica.
             fingerprint =
                     UUID.nameUUIDFromBytes(encoded).getLeastSignificantBits() & Long.MAX_VALUE;
             firstDue = call(new JmsFields());

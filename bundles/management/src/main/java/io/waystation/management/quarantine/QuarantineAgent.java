@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Works on the quarantine of this node, for {@link Quarantines} on any node. The caller has
- * authorized the request. Thread-safe.
+ * Performs quarantine operations on this node for a {@link Quarantines} on any node. The caller has
+ * already authorized the request. Thread-safe.
  */
 public final class QuarantineAgent {
     private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(2);
@@ -86,7 +86,7 @@ public final class QuarantineAgent {
     Entries list() {
         return new Entries(
                 hasBrokerRole
-                        ? ask(GroupQuarantines::list).stream()
+                        ? withService(GroupQuarantines::list).stream()
                                 .map(kept -> QuarantinedTail.of(kept, node))
                                 .toList()
                         : List.of());
@@ -99,24 +99,26 @@ public final class QuarantineAgent {
                     private long bytes;
 
                     @Override
-                    boolean isEnough() {
+                    boolean isPageFull() {
                         return bytes >= EXPORTED_BYTES_MAX;
                     }
 
                     @Override
-                    void take(long number, KeptMessage message) {
+                    void process(long number, KeptMessage message) {
                         bytes += message.message().remaining();
                         messages.add(QuarantinedMessage.of(number, message));
                     }
                 };
         long next = scan(page.id, reading);
         return new QuarantinedMessages(
-                next, messages, next < 0 ? ask(service -> service.omission(page.id)) : "");
+                next, messages, next < 0 ? withService(service -> service.omission(page.id)) : "");
     }
 
     Republished republish(Page page) {
         String group =
-                ask(service -> service.group(page.id)).orElseThrow(() -> unknown(page.id)).value();
+                withService(service -> service.group(page.id))
+                        .orElseThrow(() -> unknown(page.id))
+                        .value();
         Republishing republishing =
                 new Republishing(
                         new Republishing.From(page.id, group, page.from, () -> !exists(group)),
@@ -126,7 +128,7 @@ public final class QuarantineAgent {
         List<Republished.Count> counts = new ArrayList<>(republishing.counts());
         AtomicLong jms = new AtomicLong();
         if (next < 0
-                && ask(service -> service.readJms(page.id, _ -> jms.incrementAndGet() > 0))
+                && withService(service -> service.readJms(page.id, _ -> jms.incrementAndGet() > 0))
                 && jms.get() > 0) {
             counts.add(new Republished.Count("JMS", Republished.Result.JMS, jms.get()));
         }
@@ -141,29 +143,29 @@ public final class QuarantineAgent {
     Republished republishJms(Page page) {
         JmsRepublishing republishing =
                 new JmsRepublishing(cluster.admin(), page.from, page.preview);
-        if (!ask(service -> service.readJms(page.id, republishing))) {
+        if (!withService(service -> service.readJms(page.id, republishing))) {
             throw unknown(page.id);
         }
         return republishing.page();
     }
 
     Boolean remove(String id) {
-        if (!ask(service -> service.remove(id))) {
+        if (!withService(service -> service.remove(id))) {
             throw unknown(id);
         }
         return true;
     }
 
     private long scan(String id, QuarantineScan scan) {
-        if (!ask(service -> service.read(id, scan.first(), scan))) {
+        if (!withService(service -> service.read(id, scan.first(), scan))) {
             throw unknown(id);
         }
         return scan.next();
     }
 
-    private <T> T ask(Function<GroupQuarantines, T> question) {
+    private <T> T withService(Function<GroupQuarantines, T> operation) {
         try {
-            return question.apply(broker.service(GroupQuarantines.class));
+            return operation.apply(broker.service(GroupQuarantines.class));
         } catch (WaystationException e) {
             throw new ManagementException(Reason.FAILED, String.valueOf(e.getMessage()), e);
         }

@@ -4,43 +4,48 @@ import io.waystation.spi.replication.KeptMessage;
 
 import java.util.function.Predicate;
 
-/** Goes through a tail in quarantine, from a message on until it has had enough. For one thread. */
+/**
+ * Scans one page of a quarantined tail, from a given message until the page is full. Not
+ * thread-safe.
+ */
 abstract class QuarantineScan implements Predicate<KeptMessage> {
     private final long from;
     private long number;
-    private boolean isCut;
+    private boolean hasMore;
 
     /**
-     * @param from number of the first message that is taken
+     * Creates a scan.
+     *
+     * @param from the number of the first message to process
      */
     QuarantineScan(long from) {
         this.from = Math.max(0, from);
         this.number = this.from;
     }
 
-    /** Returns the number of the message that the scan must be given first. */
+    /** Returns the number of the first message that must be passed to this scan. */
     final long first() {
         return from;
     }
 
-    /** Asked before each message; not before the first. */
-    abstract boolean isEnough();
+    /** Returns whether the page is full. Called before each message except the first. */
+    abstract boolean isPageFull();
 
-    abstract void take(long number, KeptMessage message);
+    abstract void process(long number, KeptMessage message);
 
     @Override
     public final boolean test(KeptMessage message) {
-        isCut = number > from && isEnough();
-        if (isCut) {
+        hasMore = number > from && isPageFull();
+        if (hasMore) {
             return false;
         }
-        take(number, message);
+        process(number, message);
         number++;
         return true;
     }
 
-    /** Number of the first that was not taken; -1: there are no more. */
+    /** Returns the number of the first message after this page, or -1 if there are no more. */
     final long next() {
-        return isCut ? number : -1;
+        return hasMore ? number : -1;
     }
 }

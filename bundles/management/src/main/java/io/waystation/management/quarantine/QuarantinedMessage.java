@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message of a tail in quarantine.
+ * A message of a quarantined tail.
  *
- * @param number its place among the messages of the tail, from 0
- * @param kind {@code SENT}, {@code DELAYED}, {@code HALF} or {@code DELIVERED}, which is what the
- *     broker wrote when a delayed message was due or a transaction committed
- * @param offset that it had in its queue: another message may have it now
- * @param term of the master that stored it
- * @param id what its sender gave it
- * @param tag empty: none
- * @param flag the user's
- * @param bornAt when it was sent, by the sender's clock, ISO 8601
- * @param storedAt when that master stored it, ISO 8601
- * @param properties all of them
- * @param body base64
- * @param isCompressed whether the body is still compressed: by something other than zlib
+ * @param number the message's index in the tail, from 0
+ * @param kind {@code SENT}, {@code DELAYED}, {@code HALF} or {@code DELIVERED}; the last is the
+ *     copy that the broker wrote when a delayed message was due or a transaction committed
+ * @param offset the former queue offset, which may now belong to another message
+ * @param term the term of the master that stored the message
+ * @param id the id that the producer assigned
+ * @param tag the tag; empty if there is none
+ * @param flag the user-defined flag
+ * @param bornAt the send time by the producer's clock, in ISO 8601
+ * @param storedAt the store time, in ISO 8601
+ * @param properties all user and system properties
+ * @param body the body in Base64
+ * @param isCompressed whether the body is still compressed, because it uses a codec other than zlib
  */
 public record QuarantinedMessage(
         long number,
@@ -54,7 +54,7 @@ public record QuarantinedMessage(
         boolean isCompressed = false;
         try {
             body = message.body();
-        } catch (WaystationException unknownToUs) {
+        } catch (WaystationException unsupportedCodec) {
             body = bytes(stored.body());
             isCompressed = true;
         }
@@ -76,7 +76,7 @@ public record QuarantinedMessage(
                 isCompressed);
     }
 
-    /** The body for people. */
+    /** Returns the body in displayable form. */
     public BodyText bodyText() {
         return BodyText.of(Base64.getDecoder().decode(body));
     }

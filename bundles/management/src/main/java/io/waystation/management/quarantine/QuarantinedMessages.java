@@ -3,9 +3,10 @@ package io.waystation.management.quarantine;
 import java.util.List;
 
 /**
- * Some messages of a tail in quarantine, in the order of the log.
+ * A page of a quarantined tail's messages, in log order.
  *
- * @param next number of the first that is not among them; -1: there are no more
- * @param omission on the last page, what damage has kept out of all pages; otherwise empty
+ * @param next the number of the first message of the next page; -1 if there are no more
+ * @param omission on the last page, describes the messages that are missing because of damage;
+ *     otherwise empty
  */
 public record QuarantinedMessages(long next, List<QuarantinedMessage> messages, String omission) {}

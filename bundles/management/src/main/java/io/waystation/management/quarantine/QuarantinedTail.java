@@ -8,17 +8,17 @@ import java.util.List;
 /**
  * An entry of the quarantine: a truncated log tail, or a store that was replaced or removed.
  *
- * @param id names it in requests to the node that listed it
- * @param keptAt when it was cut, ISO 8601
- * @param term of the master that wrote it
- * @param cutByTerm of the master for which it was cut
- * @param firstIndex of the log's frames in it
- * @param lastIndex of the log's frames in it
- * @param messages in it, delayed ones and those of transactions among them; -1 if unknown
- * @param topics of these, by name
- * @param bytes of its files
- * @param node that holds it
- * @param cause {@code truncated} for a tail; otherwise what took the store out of use
+ * @param id identifies the entry in requests to the node that listed it
+ * @param keptAt the time of the truncation, in ISO 8601
+ * @param term the term of the master that wrote the tail
+ * @param cutByTerm the term of the master that caused the truncation
+ * @param firstIndex the index of the first log frame
+ * @param lastIndex the index of the last log frame
+ * @param messages the number of messages, including delayed and transactional ones; -1 if unknown
+ * @param topics the topics of those messages, sorted by name
+ * @param bytes the size of the entry's files
+ * @param node the node that holds the entry
+ * @param cause {@code truncated} for a tail; otherwise the event that took the store out of use
  * @param detail the reason, and why messages cannot be read; may be empty
  */
 public record QuarantinedTail(

@@ -22,9 +22,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The quarantines of all nodes, for one operator: truncated tails and replaced stores. An entry is
- * named {@code ID@NODE}, or just {@code ID} on its own node. Its messages are numbered and handled
- * in pages: each call returns where the next begins. Thread-safe.
+ * Manages the quarantines of all nodes on behalf of one operator. They hold truncated tails and
+ * replaced stores. An entry is named {@code ID@NODE}, or just {@code ID} on its own node. Its
+ * messages are numbered and handled in pages: each call returns the start of the next page.
+ * Thread-safe.
  */
 public final class Quarantines {
 
@@ -49,7 +50,9 @@ public final class Quarantines {
     public record Overview(List<QuarantinedTail> entries, List<String> missingNodes) {}
 
     /**
-     * @param nodes the ids of the cluster's nodes
+     * Creates the feature for one session.
+     *
+     * @param nodes supplies the ids of the cluster's nodes
      */
     public Quarantines(
             ActionContext context,
@@ -113,10 +116,10 @@ public final class Quarantines {
     }
 
     /**
-     * Messages of a tail.
+     * Returns a page of an entry's messages.
      *
-     * @param from number of the first
-     * @throws ManagementException NOT_FOUND when there is no such tail
+     * @param from the number of the first message
+     * @throws ManagementException NOT_FOUND if there is no such entry
      */
     @Endpoint(
             route = "GET /quarantine/{name}/messages",
@@ -135,15 +138,15 @@ public final class Quarantines {
     }
 
     /**
-     * Has messages of a tail stored again by the master that their broker group has now, as new
-     * messages: those that were sent or committed and are due, retries, dead letters and the half
-     * messages of open transactions. One that is stored already, by the id that its sender gave it,
-     * is not stored again.
+     * Republishes a page of an entry's messages as new messages, through their broker group's
+     * current master. This covers messages that were sent or committed and are due, retries, dead
+     * letters and the half messages of open transactions. A message whose producer-assigned id is
+     * already stored is skipped.
      *
-     * @param from number of the first
-     * @param preview only say what would be done
-     * @throws ManagementException NOT_FOUND when there is no such tail, FAILED when a message could
-     *     not be stored: the same call again goes on there
+     * @param from the number of the first message
+     * @param preview whether to only report what would be done
+     * @throws ManagementException NOT_FOUND if there is no such entry, FAILED if a message could
+     *     not be stored; repeating the call resumes at that message
      */
     @Endpoint(
             route = "POST /quarantine/{name}/republish",
@@ -165,9 +168,10 @@ public final class Quarantines {
     }
 
     /**
-     * The same with all messages of a tail.
+     * Republishes all messages of an entry, page by page.
      *
-     * @param progress hears what has become of them so far, and answers whether to go on
+     * @param progress receives the cumulative result after each page, and returns whether to
+     *     continue
      */
     public void republish(String id, boolean preview, Predicate<Republished> progress) {
         Republished soFar = republish(id, 0, preview);
@@ -177,8 +181,9 @@ public final class Quarantines {
     }
 
     /**
-     * Republishes the JMS messages of a tail, from a number on. Unlike RocketMQ messages, one that
-     * its sender has sent again is not recognized.
+     * Republishes a page of an entry's JMS messages, starting at a given number. Unlike with
+     * RocketMQ messages, a message that its producer has already resent is not detected as a
+     * duplicate.
      */
     @Endpoint(
             route = "POST /quarantine/{id}/republish-jms",
@@ -200,9 +205,9 @@ public final class Quarantines {
     }
 
     /**
-     * Deletes a tail for good.
+     * Deletes an entry permanently.
      *
-     * @throws ManagementException NOT_FOUND when there is no such tail
+     * @throws ManagementException NOT_FOUND if there is no such entry
      */
     @Endpoint(
             route = "DELETE /quarantine/{name}",
@@ -220,7 +225,10 @@ public final class Quarantines {
         return new Change(id, "", "from message " + from);
     }
 
-    /** Runs a request on the node that an id names. A local one has no limit on its size. */
+    /**
+     * Runs a request on the node that the id names. A local request bypasses the size limit of node
+     * calls.
+     */
     private <Q, R> R onNode(
             String id, NodeCall<Q, R> call, Function<Q, R> handler, Function<String, Q> request) {
         int at = id.indexOf(AT_NODE);

@@ -7,13 +7,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What became of some messages of a tail in quarantine.
+ * The outcome of republishing messages of a quarantined tail.
  *
- * @param next number of the first of which nothing is said; -1: there are no more
+ * @param next the number of the first message that was not processed; -1 if there are no more
  */
 public record Republished(long next, List<Count> counts) {
 
-    /** What became of a message, or would; as text for people. */
+    /**
+     * The actual or previewed outcome for one message. {@link #toString} returns its display text.
+     */
     public enum Result {
         STORED("stored"),
         STORED_ALREADY("stored already"),
@@ -43,10 +45,10 @@ public record Republished(long next, List<Count> counts) {
         }
     }
 
-    /** Messages of a topic that went the same way. */
+    /** The number of messages of one topic that had the same outcome. */
     public record Count(String topic, Result result, long messages) {}
 
-    /** This, and what became of those that follow. */
+    /** Returns the sum of this result and that of the following page. */
     Republished and(Republished later) {
         Map<Count, Long> sums = new LinkedHashMap<>();
         Stream.concat(counts.stream(), later.counts.stream())

@@ -27,18 +27,18 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Has messages of a tail stored again, each with the id that its sender gave it: by that one is
- * known which is stored already, whether by an earlier try or because its sender has sent it again.
- * Nothing is kept of how far it is. For one thread.
+ * Republishes one page of a quarantined tail. Each message keeps its producer-assigned id, which
+ * detects duplicates from an earlier attempt or from the producer's own retry. No progress is
+ * persisted. Not thread-safe.
  */
 final class Republishing extends QuarantineScan {
-    /** Id of the tail that it comes from. */
+    /** The message property that holds the id of the source tail. */
     static final String TAIL = "WAYSTATION_QUARANTINE";
 
-    /** The offset that it had in its queue. */
+    /** The message property that holds the original queue offset. */
     static final String OFFSET = "WAYSTATION_QUARANTINE_OFFSET";
 
-    /** When the master that was replaced had stored it, ms since 1970. */
+    /** The message property that holds the original store time, in epoch milliseconds. */
     static final String STORED = "WAYSTATION_QUARANTINE_STORED";
 
     private static final int MESSAGES_MAX = 500;
@@ -60,20 +60,22 @@ final class Republishing extends QuarantineScan {
     private final Map<String, TopicConfig> topics;
     private final Map<String, Map<Result, Long>> counts = new LinkedHashMap<>();
 
-    /** What a lookup may not find yet. */
+    /**
+     * The topic and id of each message sent in this page, which an index lookup may not find yet.
+     */
     private final Set<String> sent = new HashSet<>();
 
     /** The broker group for each topic. */
     private final Map<String, String> targets = new HashMap<>();
 
-    private int taken;
+    private int processed;
 
     /**
-     * Where the messages come from.
+     * The source of the messages.
      *
-     * @param group that had them, and is to have them again
-     * @param first number of the first
-     * @param isGroupGone whether the cluster has no such group, not even one that is down
+     * @param group the broker group that stored them, and to which they are republished
+     * @param first the number of the first message
+     * @param isGroupGone whether the group was deleted from the cluster, rather than being down
      */
     record From(String tail, String group, long first, BooleanSupplier isGroupGone) {}
 
@@ -85,7 +87,7 @@ final class Republishing extends QuarantineScan {
         topics = admin.topicSettings();
     }
 
-    /** By topic and result, in the order in which they came. */
+    /** Returns the counts by topic and result, in order of first occurrence. */
     List<Republished.Count> counts() {
         List<Republished.Count> all = new ArrayList<>();
         counts.forEach(
@@ -97,13 +99,13 @@ final class Republishing extends QuarantineScan {
     }
 
     @Override
-    boolean isEnough() {
-        return taken >= MESSAGES_MAX;
+    boolean isPageFull() {
+        return processed >= MESSAGES_MAX;
     }
 
     @Override
-    void take(long number, KeptMessage message) {
-        taken++;
+    void process(long number, KeptMessage message) {
+        processed++;
         StoredMessage stored = new StoredMessage().wrap(message.message(), 0);
         Result obstacle = obstacle(message, stored.topic());
         Result result =
@@ -127,11 +129,13 @@ final class Republishing extends QuarantineScan {
             };
         }
         if (isReturned) {
-            // The broker creates these topics, and a retry may come early.
+            // The broker creates retry and dead-letter topics on demand, and a retry may be
+            // delivered early.
             return null;
         }
         if (message.dueMs() > nowMs) {
-            // A waiting message is not found by its id, so a repeated command would duplicate it.
+            // A scheduled message cannot be found by its id, so a repeated command would duplicate
+            // it.
             return Result.NOT_DUE;
         }
         return topics.containsKey(topic) ? null : Result.WITHOUT_TOPIC;
@@ -166,7 +170,10 @@ final class Republishing extends QuarantineScan {
         }
     }
 
-    /** All attempts to deliver a message have its id, so an earlier retry does not count. */
+    /**
+     * Returns whether the message is already stored. All delivery attempts share the message's id,
+     * so an earlier retry does not count.
+     */
     private boolean isStored(StoredMessage stored, String id, boolean isHalf) {
         String topic = stored.topic();
         if (isHalf) {
@@ -182,7 +189,8 @@ final class Republishing extends QuarantineScan {
         Map<String, String> properties = MessageProperties.toMap(stored.propertiesBytes());
         properties.keySet().removeAll(DEFERRING_PROPERTIES);
         if (isHalf) {
-            // Its producer group is in the properties, and decides in a transaction check.
+            // The properties name the producer group, which resolves the transaction in a later
+            // check.
             properties.put(PropertyName.TRANSACTION_PREPARED, "true");
         }
         properties.put(PropertyName.UNIQ_KEY, id);
@@ -199,7 +207,10 @@ final class Republishing extends QuarantineScan {
         admin.sendAgain(PRODUCER, queue, stored, properties);
     }
 
-    /** The messages of a group that no longer exists go to another one that has their topic. */
+    /**
+     * Returns the broker group to republish to. If the original group was deleted, it chooses
+     * another one that hosts the topic.
+     */
     private String target(String topic) {
         if (!from.isGroupGone.getAsBoolean()) {
             return from.group;

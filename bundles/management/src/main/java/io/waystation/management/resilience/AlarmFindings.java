@@ -35,13 +35,18 @@ final class AlarmFindings {
                     "UNREAD_DELETED",
                     "UNREAD_EXPIRING");
 
-    /** The master repeats these for an hour after the repair; the subject is the affected node. */
+    /**
+     * The alarm kinds that the master repeats for an hour after the repair. Their subject is the
+     * affected node.
+     */
     private static final Set<String> REPEATED_BY_MASTER =
             Set.of("REPLICA_DAMAGED", "REPLICA_DIVERGED");
 
     private AlarmFindings() {}
 
     /**
+     * Returns one finding per alarm.
+     *
      * @param nodes the node alarms, by node
      * @param replicas the status of the replicas, by broker group
      */

@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param members the nodes that should have a replica
  * @param inSync the members that are reachable and in sync
- * @param master empty if there is no reachable one
+ * @param master the master's node; empty if there is no reachable master
  * @param options the effective options, including the strategy
  * @param portConflict describes a collision of the group's VIP port; empty if there is none
  */
@@ -39,7 +39,8 @@ public record GroupLayout(
     }
 
     /**
-     * Returns the fewest replicas that store an acknowledged message, unless the group degrades.
+     * Returns the minimum number of replicas that store an acknowledged message, unless the group
+     * degrades.
      */
     int copies() {
         if (isRaft()) {

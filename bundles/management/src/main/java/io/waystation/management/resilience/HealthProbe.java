@@ -25,7 +25,7 @@ public final class HealthProbe {
     /** Requests the health of a node. */
     public record Request(String sender) {}
 
-    /** What a node reports about itself. */
+    /** A node's report of its zone, its roles and whether its controller voter is running. */
     public record Response(String zone, List<String> roles, boolean voting) {}
 
     @Activate

@@ -55,6 +55,8 @@ public final class LayoutReader {
     }
 
     /**
+     * Reads the cluster's current layout.
+     *
      * @throws ManagementException FAILED while the controller has no leader
      */
     public ClusterLayout read() {
@@ -132,7 +134,7 @@ public final class LayoutReader {
                         Health.UNREACHABLE,
                         isEligible);
             }
-            // The first release answers no probe; assume its default roles.
+            // The first release does not respond to probes, so assume its default roles.
             boolean isFirstRelease =
                     upgrade.status(Set.of()).nodes().stream()
                             .anyMatch(node -> node.node().equals(id) && node.supportedLevel() == 1);

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /**
  * The difference between a layout and its repaired form.
  *
- * @param handOvers those that balance the masters now
+ * @param handOvers the handovers that would balance the current masters
  */
 record Repair(ClusterLayout current, ClusterLayout target, List<HandOver> handOvers) {
     List<Step> steps() {

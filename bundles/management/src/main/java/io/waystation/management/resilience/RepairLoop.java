@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
 
 /**
- * Advances a repair for the duration of one request. New replicas and voters load the nodes, so
- * short outages are likely then; giving up would leave {@code minInSync} at its old value. An
- * outage therefore fails a request only if it lasts for all of it. Not thread-safe.
+ * Advances a repair for the duration of one request. New replicas and voters put load on the nodes,
+ * so short outages are likely, and aborting would leave {@code minInSync} at its old value. An
+ * outage therefore fails a request only if it lasts for the entire request. Not thread-safe.
  */
 final class RepairLoop {
     private final Supplier<RepairPlan> advance;
@@ -23,11 +23,13 @@ final class RepairLoop {
     }
 
     /**
-     * Returns the remaining steps when there are none, or after the timeout.
+     * Advances the repair until no steps remain or the timeout expires, and returns the remaining
+     * plan.
      *
      * @param advance starts the steps that are due and returns their plan; during an outage it
-     *     returns a plan with an obstacle, or throws FAILED or a {@link WaystationException}
-     * @throws ManagementException CONFLICT with an obstacle that lasted until the timeout
+     *     returns a plan with an {@code obstacle}, or throws FAILED or a {@link
+     *     WaystationException}
+     * @throws ManagementException CONFLICT if a precondition still fails at the timeout
      */
     static RepairPlan run(Supplier<RepairPlan> advance, long timeoutNs) {
         RepairLoop loop = new RepairLoop(advance);

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The changes that make a cluster resilient.
  *
- * @param steps those that remain to be done
+ * @param steps the steps that remain to be done
  * @param twoZones whether a group has replicas in exactly two zones, so that {@code belowMinZones}
  *     decides what the surviving zone does
  * @param obstacle why the plan cannot be applied; empty if it can
@@ -14,9 +14,9 @@ import java.util.List;
 public record RepairPlan(
         List<Step> steps, boolean twoZones, String obstacle, ResilienceReport outcome) {
     /**
-     * One change.
+     * One change of a repair.
      *
-     * @param group empty for the controller's voters
+     * @param group the broker group; empty for a change of the controller's voters
      * @param setting {@code voters}, {@code master}, {@code inSync} (replicas catch up) or the name
      *     of a group option
      */

@@ -38,7 +38,7 @@ final class RepairPlanner {
     /**
      * Returns the repaired layout, with all replicas in sync.
      *
-     * @param belowMinZones for groups in two zones; null keeps their current choice
+     * @param belowMinZones the policy for groups in two zones; null keeps their current policy
      */
     static ClusterLayout repair(ClusterLayout layout, @Nullable BelowMinimum belowMinZones) {
         RepairPlanner planner = new RepairPlanner(layout, belowMinZones);
@@ -77,7 +77,7 @@ final class RepairPlanner {
     }
 
     private GroupLayout repair(GroupLayout group) {
-        // These keep the single replica with which they were created.
+        // A {@code single} group, or a Raft group created with one replica, cannot gain replicas.
         if (group.uses("single") || (group.isRaft() && group.members().size() == 1)) {
             return group;
         }
@@ -113,7 +113,10 @@ final class RepairPlanner {
         return best;
     }
 
-    /** Ranks the loss of a zone: 0 loses the data, 1 keeps it, 2 keeps a write quorum too. */
+    /**
+     * Scores the worst loss of one zone: 0 if it loses the data, 1 if the data survives, 2 if a
+     * write quorum also survives.
+     */
     private int zoneTolerance(GroupLayout group, List<String> members) {
         int survivors = layout.survivors(members);
         boolean keepsQuorum =
@@ -146,7 +149,7 @@ final class RepairPlanner {
         return options;
     }
 
-    /** Returns a further node, from the zone that has the fewest chosen ones. */
+    /** Returns the next node to choose, from the zone with the fewest chosen nodes. */
     private Optional<String> next(
             List<Member> candidates, List<String> chosen, Comparator<Member> preference) {
         Comparator<Member> byZone =

@@ -84,6 +84,8 @@ public final class Resilience {
     }
 
     /**
+     * Previews the repair.
+     *
      * @param belowMinZones {@code refuse} or {@code degrade}; empty keeps the current choice
      */
     @Endpoint(
@@ -100,8 +102,8 @@ public final class Resilience {
      * Applies the plan for about 20 seconds at most. Idempotent.
      *
      * @return the remaining steps; repeat the call while there are any
-     * @throws ManagementException CONFLICT with the plan's obstacle; for an unreachable node only
-     *     after waiting for it
+     * @throws ManagementException CONFLICT if a precondition fails; an unreachable node is first
+     *     awaited until the timeout
      */
     @Endpoint(
             route = "POST /cluster/repair",

@@ -22,7 +22,9 @@ public final class ResilienceCheck {
     }
 
     /**
-     * @param crowded the nodes that should hand a master over
+     * Evaluates the layout and returns all findings.
+     *
+     * @param crowded the nodes that hold too many masters
      * @param alarms the findings for the active alarms
      */
     ResilienceReport report(List<String> crowded, List<Finding> alarms) {
@@ -56,7 +58,10 @@ public final class ResilienceCheck {
                 all);
     }
 
-    /** Suggests a repair only for an error that it removes, and that a fault does not explain. */
+    /**
+     * Appends a remedy to each error. A repair is suggested only if it removes the error and no
+     * current fault explains the error.
+     */
     private List<Finding> withRemedies(List<Finding> losses) {
         if (hasNoError(losses)) {
             return losses;
@@ -100,7 +105,10 @@ public final class ResilienceCheck {
                         .toList());
     }
 
-    /** Returns what is down or out of sync now; empty if the cluster is healthy. */
+    /**
+     * Returns findings for the nodes and replicas that are currently down or out of sync. The list
+     * is empty if the cluster is healthy.
+     */
     public List<Finding> faults() {
         List<Finding> faults = new ArrayList<>();
         Kind.NODE_UNREACHABLE
@@ -188,7 +196,10 @@ public final class ResilienceCheck {
                 && (without(group.inSync(), lost).size() < needed || pausesWrites(group, lost));
     }
 
-    /** The group has a master, which refuses writes because {@code belowMinZones} says so. */
+    /**
+     * Returns whether, without the lost nodes, the group keeps a master that rejects writes because
+     * of {@code belowMinZones}.
+     */
     private boolean pausesWrites(GroupLayout group, Set<String> lost) {
         List<String> left = without(group.inSync(), lost);
         boolean hasMaster = left.size() >= (group.isRaft() ? group.copies() : 1);
@@ -198,7 +209,10 @@ public final class ResilienceCheck {
                 && layout.zoneCount(left) < group.minZones();
     }
 
-    /** The lost nodes are the only ones in sync, or may acknowledge a message on their own. */
+    /**
+     * Returns whether the lost nodes are the only ones in sync, or can acknowledge a message
+     * without any other node.
+     */
     private static boolean losesMessages(GroupLayout group, Set<String> lost) {
         long replicas = group.members().stream().filter(lost::contains).count();
         return (!group.inSync().isEmpty() && lost.containsAll(group.inSync()))

@@ -32,7 +32,10 @@ public final class RetentionActions {
         this.cluster = cluster;
     }
 
-    /** Returns the current state, which is also the preview of both actions. */
+    /**
+     * Returns a group's retention state, which also serves as the preview of {@link #release} and
+     * {@link #resume}.
+     */
     @Endpoint(
             route = "GET /broker-groups/{name}/retention",
             action = "SEE_BROKER_GROUPS",
@@ -64,7 +67,7 @@ public final class RetentionActions {
                 });
     }
 
-    /** Confirms the clock, which ends a pause of age retention. */
+    /** Confirms that the master's clock is correct, which resumes paused age retention. */
     @Endpoint(
             route = "POST /broker-groups/{name}/retention/resume",
             action = "RESUME_RETENTION",

@@ -6,17 +6,18 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * The state of retention on a broker group's master, and what an operator's actions would delete.
+ * The state of retention on a broker group's master, and the effect of an operator's retention
+ * actions.
  *
- * @param diskPercent share of the master's disk in use
- * @param pauseLeftMs running time until age retention resumes; 0 if it is not paused
- * @param unreadDeleted unread messages that the group has deleted in total
- * @param releasePosition log position up to which releasing space would delete
- * @param releaseBytes disk space that this would free at most; 0 without disk pressure
- * @param releaseUnread unread messages that this would delete
- * @param releaseBacklogs their topics and consumer groups, as English text
- * @param resumeUnread unread messages that resuming age retention would delete
- * @param resumeBacklogs their topics and consumer groups, as English text
+ * @param diskPercent the master's disk usage
+ * @param pauseLeftMs the uptime that remains until age retention resumes; 0 if it is not paused
+ * @param unreadDeleted the total number of unread messages that the group has deleted
+ * @param releasePosition the log position up to which a release would delete
+ * @param releaseBytes the maximum disk space that a release would free; 0 without disk pressure
+ * @param releaseUnread the number of unread messages that a release would delete
+ * @param releaseBacklogs the topics and consumer groups of those messages, as English text
+ * @param resumeUnread the number of unread messages that resuming age retention would delete
+ * @param resumeBacklogs the topics and consumer groups of those messages, as English text
  */
 public record RetentionReport(
         String group,

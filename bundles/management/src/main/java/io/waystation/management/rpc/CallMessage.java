@@ -13,10 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
 /**
- * A request or response on the channel.
+ * A request or response on the node call channel.
  *
- * @param id chosen by the caller and repeated in the response
- * @param name of the call in a request, of the {@link Reason} in an error
+ * @param id the correlation id, chosen by the caller and repeated in the response
+ * @param name the call's name in a request, or the {@link Reason} in an error
  * @param body the request, the response, or the error message
  */
 record CallMessage(Kind kind, long id, String name, JsonNode body) {

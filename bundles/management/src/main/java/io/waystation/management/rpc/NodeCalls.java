@@ -49,7 +49,10 @@ import java.util.stream.Stream;
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class NodeCalls implements ChannelListener, AutoCloseable {
-    /** The property of a service that registers handlers. A request without one activates it. */
+    /**
+     * The service property of components that register handlers. A request that finds no handler
+     * activates these components.
+     */
     public static final String HANDLER_PROPERTY = "waystation.nodeCalls=true";
 
     static final int CONCURRENT_REQUESTS_MAX = 32;
@@ -60,7 +63,10 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
 
     private record Handler(boolean requiresSecret, Function<CallMessage, Object> function) {}
 
-    /** The node's settings; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings that this component reads. Declarative Services maps {@code _} in a method
+     * name to {@code .} in the key.
+     */
     public @interface Settings {
         String cluster_secret();
     }
@@ -72,10 +78,13 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
 
-    /** Random at first, so that a response to this node's previous run matches no call. */
+    /**
+     * The next correlation id. It starts at a random value, so that a late response from before a
+     * restart matches no call.
+     */
     private final AtomicLong nextId = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
-    /** A future, because a request can arrive before {@code open} returns. */
+    /** The channel, held in a future because a request can arrive before {@code open} returns. */
     private final CompletableFuture<NodeChannel> channel = new CompletableFuture<>();
 
     @Activate
@@ -123,8 +132,9 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
     /**
      * Runs a call on a node, which may be this one, and waits for the response.
      *
-     * @throws ManagementException the handler's own; NOT_FOUND for an unknown node; FAILED if the
-     *     node is unreachable, or does not respond, in which case the handler may have run
+     * @throws ManagementException whatever the handler threw; NOT_FOUND for an unknown node; FAILED
+     *     if the node is unreachable, or if it does not respond, in which case the handler may have
+     *     run
      */
     public <Q, R> R call(String node, NodeCall<Q, R> call, Q request) {
         NodeId target =

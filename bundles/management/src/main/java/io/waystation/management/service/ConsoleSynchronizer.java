@@ -22,18 +22,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What the consoles of a cluster have in common, as this node has it: accounts, settings and audit
- * logs. A thread of its own keeps them up to date. Any thread.
+ * Holds this node's copy of the state that all consoles share: accounts, settings and audit logs. A
+ * background thread keeps the copy up to date. Thread-safe.
  */
 public final class ConsoleSynchronizer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleSynchronizer.class);
 
-    /** Of all nodes together; some hundred megabytes. */
+    /** Maximum number of audit records of all nodes together. They take a few hundred megabytes. */
     private static final int AUDIT_RECORDS_MAX = 1_000_000;
 
-    /** How late a node knows at the latest what was changed at another. */
-    private static final long FOLLOW_MS = 3_000;
+    /** The polling interval, which limits how long a change on another node takes to arrive. */
+    private static final long POLL_INTERVAL_MS = 3_000;
 
     private static final long CLOSE_S_MAX = 10;
 
@@ -47,16 +47,18 @@ public final class ConsoleSynchronizer implements AutoCloseable {
                     task -> Thread.ofPlatform().daemon().name("consoles").unstarted(task));
 
     /**
-     * @param nodes of the cluster; 0: this one is alone
+     * Opens the shared state.
+     *
+     * @param nodes the number of nodes in the cluster; 0 for a standalone node
      */
     ConsoleSynchronizer(
-            Path folder,
+            Path directory,
             int nodes,
             Controller controller,
             NodeTransport transport,
             DutyElection duty) {
         this.duty = duty;
-        database = openDatabase(folder);
+        database = openDatabase(directory);
         keyValues =
                 new KeyValueCache(
                         database,
@@ -67,9 +69,9 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         exchange = new AuditExchange(transport, audit, thread);
     }
 
-    public static H2Database openDatabase(Path folder) {
+    public static H2Database openDatabase(Path directory) {
         return H2Database.open(
-                folder,
+                directory,
                 Schema.of(
                         "management",
                         Stream.of(KeyValueCache.SCHEMA, AuditStore.SCHEMA)
@@ -90,30 +92,30 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         return audit;
     }
 
-    /** Returns whether this node has the duties that only one node may perform. */
-    boolean isFirst() {
+    /** Returns whether this node runs the tasks that only one node of the cluster may run. */
+    boolean isOnDuty() {
         return exchange.peers().stream().noneMatch(duty::yieldsTo);
     }
 
     /**
-     * Begins to learn what is done at other nodes, and to tell them what is done here.
+     * Starts the periodic exchange of state with the other nodes.
      *
-     * @param looked called each time
+     * @param afterPoll runs after each poll
      */
-    void follow(Runnable looked) {
+    void start(Runnable afterPoll) {
         Future<?> unused =
                 thread.scheduleWithFixedDelay(
                         () -> {
                             try {
                                 exchange.offer();
                                 keyValues.refreshIfPossible();
-                                looked.run();
+                                afterPoll.run();
                             } catch (RuntimeException e) {
                                 LOG.error("Failed to synchronize console state", e);
                             }
                         },
                         0,
-                        FOLLOW_MS,
+                        POLL_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
     }
 

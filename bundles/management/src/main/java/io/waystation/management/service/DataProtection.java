@@ -49,11 +49,14 @@ public final class DataProtection {
     private final PeriodicRefresh poller = new PeriodicRefresh("data-protection", this::poll);
     private volatile @Nullable ServiceRegistration<SharedSettings> registration;
 
-    // Confined to the poller's thread:
+    // The following fields are confined to the poller's thread.
     private @Nullable Management management;
     private @Nullable BackupSchedule schedule;
 
-    /** The node's settings; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings that this component reads. Declarative Services maps {@code _} in a method
+     * name to {@code .} in the key.
+     */
     public @interface Settings {
         String data_folder();
 
@@ -132,7 +135,7 @@ public final class DataProtection {
                                     settings.dr_groups().length == 0
                                             || List.of(settings.dr_groups()).contains(group),
                             change ->
-                                    parts.gate()
+                                    parts.guard()
                                             .record(
                                                     SiteSettings.AUTHOR,
                                                     "automatic",

@@ -17,7 +17,10 @@ final class DutyElection implements ChannelListener, AutoCloseable {
     private final NodeCalls calls;
     private final boolean hasConsole;
 
-    /** Carries no messages: it is connected to the nodes of the same kind. */
+    /**
+     * A channel that carries no messages. Its connections reveal the peers that, like this node,
+     * have a console or have none.
+     */
     private final NodeChannel sameKind;
 
     DutyElection(NodeTransport transport, NodeCalls calls, boolean hasConsole) {

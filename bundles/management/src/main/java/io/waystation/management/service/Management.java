@@ -66,8 +66,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The service: signing in, and through {@link Operator} everything else. It is made when somebody
- * first asks for it. Any thread.
+ * The management service. It authenticates users, and gives access to all other features through
+ * {@link Operator}. It is activated on first use. Thread-safe.
  */
 @Component(
         service = Management.class,
@@ -81,10 +81,13 @@ public final class Management {
     private static final String SET_UP = "SET_UP";
     private static final String SIGN_IN = "SIGN_IN";
 
-    /** Where the node's own user comes from when nobody has asked. */
+    /** The source address recorded for actions that the node starts automatically. */
     private static final String AUTOMATIC = "automatic";
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node settings that this component reads. Declarative Services maps {@code _} in a method
+     * name to {@code .} in the key.
+     */
     public @interface Settings {
         String node_id();
 
@@ -94,7 +97,7 @@ public final class Management {
 
         String cluster_name();
 
-        /** Absolute path of the node's data. */
+        /** The absolute path of the node's data directory. */
         String data_folder();
 
         String[] cluster_nodes();
@@ -108,7 +111,7 @@ public final class Management {
     private final ConsoleSynchronizer shared;
     private final Accounts accounts;
     private final SessionRegistry sessions;
-    private final ActionGuard gate;
+    private final ActionGuard guard;
     private final Cluster cluster;
     private final BackupRuns backups;
     private final List<ServiceRegistration<NodeAlarmSource>> alarmSources;
@@ -118,7 +121,7 @@ public final class Management {
     private final PeriodicRefresh alarmPolling;
     private final SecretFile setupCode;
     private final SecretFile localKey;
-    private final ResumeToken ticket;
+    private final ResumeToken resumeToken;
     private final Operator.Parts parts;
 
     @Activate
@@ -150,7 +153,7 @@ public final class Management {
                                 List.of(settings.node_roles()).contains("console")));
         accounts = new Accounts(shared.keyValues(), new Passwords(Passwords.ROUNDS), clock);
         sessions = new SessionRegistry(clock);
-        gate = new ActionGuard(shared.audit(), accounts, sessions, clock);
+        guard = new ActionGuard(shared.audit(), accounts, sessions, clock);
         access.clientAudit().attach(shared.audit());
         access.follow(shared.keyValues());
         SecurityBroadcast broadcast = new SecurityBroadcast(transport, nodeCalls);
@@ -174,7 +177,7 @@ public final class Management {
         backups =
                 new BackupRuns(
                         new LocalBroker(context),
-                        gate,
+                        guard,
                         shared.keyValues(),
                         settingsBackup,
                         data,
@@ -193,18 +196,18 @@ public final class Management {
         AlarmBoard alarms = new AlarmBoard();
         setupCode = new SecretFile(data, SecretFile.SETUP_CODE);
         localKey = new SecretFile(data, SecretFile.LOCAL_KEY);
-        boolean unused = localKey.take();
-        localKey.make();
-        ticket = new ResumeToken(data, clock);
+        boolean unused = localKey.delete();
+        localKey.createIfAbsent();
+        resumeToken = new ResumeToken(data, clock);
         parts =
                 new Operator.Parts(
                         self(settings, context),
                         restarts,
                         nodeCalls,
                         upgrade,
-                        gate,
+                        guard,
                         sessions,
-                        ticket,
+                        resumeToken,
                         cluster,
                         accounts,
                         shared.keyValues(),
@@ -232,7 +235,7 @@ public final class Management {
                         context,
                         data);
         if (needsSetUp()) {
-            setupCode.make();
+            setupCode.createIfAbsent();
         }
         sampler =
                 new Sampler(
@@ -251,8 +254,8 @@ public final class Management {
                         notifiers(),
                         new MasterRebalancer(
                                 shared.keyValues(),
-                                shared::isFirst,
-                                this::spreadMasters,
+                                shared::isOnDuty,
+                                this::rebalanceMasters,
                                 Thread::startVirtualThread),
                         parts.monitoring(),
                         clock);
@@ -265,17 +268,17 @@ public final class Management {
                             alarms.collectPlugins(clock.millis(), extensions.clusterAlarms());
                         });
         alarmPolling.start();
-        shared.follow(
+        shared.start(
                 () -> {
                     endSetUp();
                     Certificates.recordExpiry(shared.keyValues(), transport.tls().admin().status());
                 });
     }
 
-    /** Once there is an account, made at whichever node, the code is worth nothing. */
+    /** Deletes the setup code once an account has been created on any node. */
     private void endSetUp() {
         if (!needsSetUp()) {
-            boolean unused = setupCode.take();
+            boolean unused = setupCode.delete();
         }
     }
 
@@ -287,10 +290,11 @@ public final class Management {
         return settingsBackup;
     }
 
-    private void spreadMasters() {
-        Operator itself = new Operator(sessions.beginLocal(AUTOMATIC), parts);
+    private void rebalanceMasters() {
+        Operator localOperator = new Operator(sessions.beginLocal(AUTOMATIC), parts);
         try {
-            itself.nodes()
+            localOperator
+                    .nodes()
                     .balance(
                             planned -> {
                                 if (!planned.isPossible()) {
@@ -300,7 +304,7 @@ public final class Management {
                                 }
                             });
         } finally {
-            itself.signOut();
+            localOperator.signOut();
         }
     }
 
@@ -310,8 +314,8 @@ public final class Management {
                         kind ->
                                 new Notifier(
                                         settings.node_id(),
-                                        () -> kind.apply(shared.keyValues().now()),
-                                        shared::isFirst))
+                                        () -> kind.apply(shared.keyValues().current()),
+                                        shared::isOnDuty))
                 .toList();
     }
 
@@ -324,7 +328,7 @@ public final class Management {
                 () -> addresses(settings.node_id(), context));
     }
 
-    /** Of all nodes that this one knows now, by id. */
+    /** Returns the addresses of all currently known nodes, by id. */
     private static Map<String, String> addresses(String self, BundleContext context) {
         ServiceReference<NodeTransport> reference =
                 context.getServiceReference(NodeTransport.class);
@@ -356,7 +360,10 @@ public final class Management {
                 .noneMatch(role -> services(context, role).isEmpty());
     }
 
-    /** A role registers such a service for as long as it is ready. */
+    /**
+     * Returns the marker services of a role. A role keeps such a service registered for as long as
+     * it is ready.
+     */
     private static List<ServiceReference<?>> services(BundleContext context, String role) {
         try {
             ServiceReference<?>[] found =
@@ -392,37 +399,40 @@ public final class Management {
         return new Operator(Session.delegated(user, role, from, System.currentTimeMillis()), parts);
     }
 
-    /** Whether there is no account yet, so that the first one can be made with the set-up code. */
+    /**
+     * Returns whether no account exists yet, so that the first one can be created with the setup
+     * code.
+     */
     public boolean needsSetUp() {
         return accounts.isEmpty();
     }
 
     /**
-     * Makes the first account, an administrator, and signs in.
+     * Creates the first account, an administrator, and signs it in.
      *
-     * @param from the address from which it comes
+     * @param from the client's address
      */
     public Operator setUp(String code, String name, String password, String from) {
         if (!needsSetUp()) {
             throw new ManagementException(Reason.CONFLICT, "Setup is already complete; sign in");
         }
-        if (!setupCode.isRight(code)) {
-            gate.record(name, from, SET_UP, new Change("", "", ""), "WRONG_SECRET");
+        if (!setupCode.matches(code)) {
+            guard.record(name, from, SET_UP, new Change("", "", ""), "WRONG_SECRET");
             throw new ManagementException(
                     Reason.WRONG_SECRET,
                     "Incorrect setup code: 'waystation setup-code' on the node shows it");
         }
         Account account = accounts.addFirst(name, password);
         endSetUp();
-        gate.record(account.name(), from, SET_UP, new Change(account.name(), "", ""), "done");
+        guard.record(account.name(), from, SET_UP, new Change(account.name(), "", ""), "done");
         return operator(account, from);
     }
 
     /**
-     * Signs in.
+     * Signs in with a name and password.
      *
-     * @param from the address from which it comes
-     * @throws ManagementException WRONG_SECRET or LOCKED, or CONFLICT before there is any account
+     * @param from the client's address
+     * @throws ManagementException WRONG_SECRET or LOCKED, or CONFLICT if no account exists yet
      */
     public Operator signIn(String name, String password, String from) {
         if (needsSetUp()) {
@@ -433,44 +443,46 @@ public final class Management {
         }
         try {
             Account account = accounts.signIn(name, password);
-            gate.record(account.name(), from, SIGN_IN, new Change("", "", ""), "done");
+            guard.record(account.name(), from, SIGN_IN, new Change("", "", ""), "done");
             return operator(account, from);
         } catch (ManagementException e) {
-            gate.record(name, from, SIGN_IN, new Change("", "", ""), e.reason().name());
+            guard.record(name, from, SIGN_IN, new Change("", "", ""), e.reason().name());
             throw e;
         }
     }
 
     /**
-     * Signs in the node's own user, as an operator.
+     * Signs in the node's operating-system user, with the operator role.
      *
-     * @param key that only he can read, from the file {@code local-key} in the node's data
-     * @param from the address from which it comes
-     * @throws ManagementException WRONG_SECRET
+     * @param key the content of the file {@code local-key} in the node's data directory, which only
+     *     that user can read
+     * @param from the client's address
+     * @throws ManagementException WRONG_SECRET if the key is incorrect
      */
     public Operator signInLocally(String key, String from) {
-        boolean isRight = localKey.isRight(key);
-        String result = isRight ? "done" : Reason.WRONG_SECRET.name();
-        gate.record(Session.LOCAL_USER, from, SIGN_IN, new Change("", "", ""), result);
-        if (!isRight) {
+        boolean isValid = localKey.matches(key);
+        String result = isValid ? "done" : Reason.WRONG_SECRET.name();
+        guard.record(Session.LOCAL_USER, from, SIGN_IN, new Change("", "", ""), result);
+        if (!isValid) {
             throw new ManagementException(Reason.WRONG_SECRET, "Incorrect local key");
         }
         return new Operator(sessions.beginLocal(from), parts);
     }
 
     /**
-     * Lets somebody in again who had this node restart.
+     * Signs in again the user who restarted this node.
      *
-     * @param secret that {@link Operator#returnTicket} gave
-     * @param from the address from which it comes
-     * @return empty when that does not count any more
+     * @param secret the token from {@link Operator#returnTicket}
+     * @param from the client's address
+     * @return the operator, or empty if the token is no longer valid
      */
     public Optional<Operator> comeBack(String secret, String from) {
-        return ticket.redeem(secret, accounts::find)
+        return resumeToken
+                .redeem(secret, accounts::find)
                 .map(
                         account -> {
                             Change change = new Change("", "", "after a restart");
-                            gate.record(account.name(), from, SIGN_IN, change, ActionGuard.DONE);
+                            guard.record(account.name(), from, SIGN_IN, change, ActionGuard.DONE);
                             return operator(account, from);
                         });
     }
@@ -479,12 +491,12 @@ public final class Management {
         return new Operator(sessions.begin(account, from), parts);
     }
 
-    /** Name of this node. */
+    /** Returns this node's id. */
     public String nodeId() {
         return settings.node_id();
     }
 
-    /** The zone in which this node stands. */
+    /** Returns this node's zone. */
     public String zone() {
         return settings.node_zone();
     }
@@ -495,7 +507,7 @@ public final class Management {
 
     @Deactivate
     public void close() {
-        boolean unused = localKey.take();
+        boolean unused = localKey.delete();
         alarmSources.forEach(ServiceRegistration::unregister);
         backups.close();
         cluster.close();

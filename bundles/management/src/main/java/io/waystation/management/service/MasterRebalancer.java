@@ -18,22 +18,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Spreads masters over the nodes again after failovers, once no group has had another master or
- * other replicas in sync for a while. Of the nodes that reach each other one does. One thread;
- * waits for nobody.
+ * Rebalances masters across the nodes after failovers, once no group's master or in-sync set has
+ * changed for a configured time. Among the nodes that can reach each other, only one rebalances.
+ * Called from one thread; does not block.
  */
 final class MasterRebalancer {
 
     private static final Logger LOG = LoggerFactory.getLogger(MasterRebalancer.class);
 
     private final KeyValueCache settings;
-    private final BooleanSupplier isDoer;
+    private final BooleanSupplier isOnDuty;
     private final Runnable work;
-    private final Executor thread;
+    private final Executor executor;
     private final AtomicBoolean isBusy = new AtomicBoolean();
 
-    /** By the names of the groups. */
-    private Map<String, Roles> seen = Map.of();
+    /** The roles at the last check, by group name. */
+    private Map<String, Roles> lastRoles = Map.of();
 
     private long sinceMs;
 
@@ -44,40 +44,45 @@ final class MasterRebalancer {
     }
 
     /**
-     * @param isDoer whether it is this node that does
-     * @param work spreads them; blocks
-     * @param thread for that
+     * Creates a rebalancer.
+     *
+     * @param isOnDuty whether this node is the one that rebalances
+     * @param work performs the rebalancing; blocks
+     * @param executor the executor that runs {@code work}
      */
     MasterRebalancer(
-            KeyValueCache settings, BooleanSupplier isDoer, Runnable work, Executor thread) {
+            KeyValueCache settings, BooleanSupplier isOnDuty, Runnable work, Executor executor) {
         this.settings = settings;
-        this.isDoer = isDoer;
+        this.isOnDuty = isOnDuty;
         this.work = work;
-        this.thread = thread;
+        this.executor = executor;
     }
 
     /**
-     * @param groups all, as they are now
+     * Starts a rebalancing if the cluster is unbalanced and has been stable for long enough.
+     *
+     * @param groups the current state of all groups
      */
-    void look(long nowMs, List<BrokerGroup> groups) {
+    void poll(long nowMs, List<BrokerGroup> groups) {
         Map<String, Roles> now = new TreeMap<>();
         groups.forEach(group -> now.put(group.name(), Roles.of(group)));
-        if (!now.equals(seen)) {
-            seen = now;
+        if (!now.equals(lastRoles)) {
+            lastRoles = now;
             sinceMs = nowMs;
         }
-        long quietMs = TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.now()));
-        boolean isTime = quietMs > 0 && nowMs - sinceMs >= quietMs;
-        if (isTime
+        long quietMs =
+                TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.current()));
+        boolean isStable = quietMs > 0 && nowMs - sinceMs >= quietMs;
+        if (isStable
                 && !MasterBalance.plan(groups).isEmpty()
-                && isDoer.getAsBoolean()
+                && isOnDuty.getAsBoolean()
                 && isBusy.compareAndSet(false, true)) {
             sinceMs = nowMs;
-            thread.execute(this::spread);
+            executor.execute(this::rebalance);
         }
     }
 
-    private void spread() {
+    private void rebalance() {
         try {
             work.run();
         } catch (ManagementException e) {

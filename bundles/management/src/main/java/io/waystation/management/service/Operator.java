@@ -78,14 +78,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Somebody who is signed in, and everything that can be done. What is not allowed, or no longer, is
- * refused by the call itself. Any thread.
+ * A signed-in user's access to all management features. Each call checks the session and role
+ * itself, and rejects what is not permitted at that time. Thread-safe.
  */
 public final class Operator {
 
     private final Session session;
     private final ActionContext context;
-    private final ActionGuard gate;
+    private final ActionGuard guard;
     private final Cluster cluster;
     private final BrokerGroups brokerGroups;
     private final Nodes nodes;
@@ -116,14 +116,14 @@ public final class Operator {
     private final ClientUsers clientUsers;
     private final Sessions sessions;
     private final SessionRegistry registry;
-    private final ResumeToken ticket;
+    private final ResumeToken resumeToken;
     private final Accounts accounts;
     private final AuditLog audit;
 
     Operator(Session session, Parts parts) {
         this.session = session;
-        gate = parts.gate();
-        context = new SessionContext(session, gate);
+        guard = parts.guard();
+        context = new SessionContext(session, guard);
         cluster = parts.cluster();
         Controller controller = new Controller(parts.container());
         GroupReader reader = new GroupReader(cluster, controller);
@@ -160,7 +160,7 @@ public final class Operator {
                         parts.nodeAlarms());
         rollingUpgrades = new RollingUpgrades(context, layouts, parts.container());
         resilience = new Resilience(context, layouts, configuration, nodes);
-        diagnosis = new Diagnostics(context, parts.logFolder());
+        diagnosis = new Diagnostics(context, parts.logDirectory());
         backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
         history = new History(context, parts.history());
         alarms = new Alarms(context, parts.alarms(), parts.shared());
@@ -178,31 +178,31 @@ public final class Operator {
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);
         pluginActions = new PluginActions(context, parts.extensions());
-        plugins = new Plugins(context, parts.container(), parts.pluginFolder(), parts.panels());
+        plugins = new Plugins(context, parts.container(), parts.pluginDirectory(), parts.panels());
         accounts = parts.accounts();
         users = new Users(context, accounts);
         apiTokens = new ApiTokens(context, new ApiTokenStore(parts.shared()));
         monitoring = parts.monitoring();
         clientUsers = new ClientUsers(context, parts.shared(), parts.access(), reader);
         registry = parts.sessions();
-        ticket = parts.ticket();
-        sessions = new Sessions(context, session, gate, registry);
+        resumeToken = parts.resumeToken();
+        sessions = new Sessions(context, session, guard, registry);
         audit = new AuditLog(context, parts.audit());
     }
 
     /**
-     * What the service is made of.
+     * The node-wide components from which an operator's features are built.
      *
-     * @param data folder of this node
+     * @param data this node's data directory
      */
     record Parts(
             Nodes.Self self,
             RestartCoordinator restarts,
             NodeCalls nodeCalls,
             ClusterUpgrade upgrade,
-            ActionGuard gate,
+            ActionGuard guard,
             SessionRegistry sessions,
-            ResumeToken ticket,
+            ResumeToken resumeToken,
             Cluster cluster,
             Accounts accounts,
             KeyValueCache shared,
@@ -220,28 +220,28 @@ public final class Operator {
             BundleContext container,
             Path data) {
 
-        /** Of the node's own plugins. */
-        Path pluginFolder() {
+        /** Returns the node's own plugin directory. */
+        Path pluginDirectory() {
             return data.resolveSibling("plugins");
         }
 
-        Path logFolder() {
+        Path logDirectory() {
             return data.resolveSibling("log");
         }
     }
 
-    /** The account's name. */
+    /** Returns the account's name. */
     public String name() {
         return session.who();
     }
 
     /**
-     * The role that the account has now.
+     * Returns the account's current role.
      *
-     * @throws ManagementException NOT_SIGNED_IN when the session is over
+     * @throws ManagementException NOT_SIGNED_IN if the session has ended
      */
     public Role role() {
-        return gate.role(session);
+        return guard.role(session);
     }
 
     /** Resets the session's idle timeout, as every action does. */
@@ -249,12 +249,12 @@ public final class Operator {
         registry.use(session);
     }
 
-    /** Whether an action would be allowed now, to show or hide it. */
+    /** Returns whether the action is currently permitted, so that a view can show or hide it. */
     public boolean may(Action action) {
-        return gate.allows(session, action);
+        return guard.allows(session, action);
     }
 
-    /** The cluster as it is now. */
+    /** Returns the cluster's current status. */
     public ClusterStatus status() {
         return context.read(ClusterStatus.SEE_CLUSTER, () -> StatusReader.read(cluster));
     }
@@ -279,7 +279,7 @@ public final class Operator {
         return zones;
     }
 
-    /** Of this node. */
+    /** Returns the setup wizard of this node. */
     public NodeSetup setup() {
         return setup;
     }
@@ -312,7 +312,7 @@ public final class Operator {
         return backups;
     }
 
-    /** What was measured of the cluster. */
+    /** Returns the cluster's metrics history. */
     public History history() {
         return history;
     }
@@ -325,7 +325,7 @@ public final class Operator {
         return alarms;
     }
 
-    /** Of all consoles. */
+    /** Returns the settings that all consoles share. */
     public ClusterSettings settings() {
         return settings;
     }
@@ -399,7 +399,7 @@ public final class Operator {
         return sessions;
     }
 
-    /** Changes one's own password. One's other sessions end; this one goes on. */
+    /** Changes this user's password. The user's other sessions end, and this one continues. */
     public void changePassword(String old, String password) {
         context.change(
                 Users.CHANGE_PASSWORD,
@@ -408,14 +408,14 @@ public final class Operator {
     }
 
     /**
-     * For who is about to restart this node.
+     * Issues a resume token for a user who is about to restart this node.
      *
-     * @return a secret that signs them in again afterwards, once
-     * @throws ManagementException NOT_SIGNED_IN when this session is over
+     * @return a secret that signs the user in once after the restart
+     * @throws ManagementException NOT_SIGNED_IN if this session has ended
      */
     public String returnTicket() {
-        return ticket.issue(
-                gate.account(session)
+        return resumeToken.issue(
+                guard.account(session)
                         .orElseThrow(
                                 () ->
                                         new ManagementException(
@@ -427,7 +427,7 @@ public final class Operator {
     public void signOut() {
         if (!session.isEnded()) {
             registry.end(session);
-            gate.record(
+            guard.record(
                     session.who(),
                     session.from(),
                     "SIGN_OUT",

@@ -36,8 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Asks the cluster every ten seconds how it does, keeps the answers, finds the alarms in them, and
- * has masters spread. Has a thread of its own.
+ * Samples the cluster every ten seconds on its own thread. It stores the metrics, evaluates the
+ * alarm rules and triggers master rebalancing.
  */
 final class Sampler implements AutoCloseable {
 
@@ -88,7 +88,9 @@ final class Sampler implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Begins at once, and goes on in the middle of each step, so that none is left out. */
+    /**
+     * Takes a sample immediately, and then in the middle of each step so that jitter skips no step.
+     */
     void start() {
         thread.execute(this::sample);
         long toMiddleMs = STEP_MS + STEP_MS / 2 - clock.millis() % STEP_MS;
@@ -99,12 +101,13 @@ final class Sampler implements AutoCloseable {
 
     private void sample() {
         long nowMs = clock.millis();
-        // After a pause of the process the thread makes up for all that it has missed.
+        // After a process pause the executor runs all missed executions, so skip those in the same
+        // step.
         if (Resolution.FINE.stepOf(nowMs) == Resolution.FINE.stepOf(sampledMs)) {
             return;
         }
         try {
-            look(nowMs);
+            takeSample(nowMs);
             sampledMs = nowMs;
             traffic.poll(cluster);
         } catch (WaystationException | ManagementException e) {
@@ -114,58 +117,61 @@ final class Sampler implements AutoCloseable {
         }
     }
 
-    /** Alarms come first: the disk that is full can be this one. */
-    private void look(long nowMs) {
-        Map<String, List<ReplicaFacts>> said;
+    /**
+     * Takes one sample. Alarms are evaluated before the history is written, because the full disk
+     * may be this node's.
+     */
+    private void takeSample(long nowMs) {
+        Map<String, List<ReplicaFacts>> reports;
         try {
-            said = reader.queryReplicas();
+            reports = reader.queryReplicas();
         } catch (WaystationException e) {
-            tell(nowMs, Map.of(new Cause(Kind.NO_NAME_SERVER, ""), 0L));
+            updateAlarms(nowMs, Map.of(new Cause(Kind.NO_NAME_SERVER, ""), 0L));
             groups = List.of();
             publish(nowMs, Map.of());
             return;
         }
-        Map<Series, Double> values = measurements.sample(nowMs, said);
+        Map<Series, Double> values = measurements.sample(nowMs, reports);
         Map<Series, Double> charted = new HashMap<>(values);
         traffic.addCharted(charted);
         values.putAll(traffic.backlogs());
-        board.collect(nowMs, said);
-        tell(nowMs, find(nowMs, said, values));
-        publish(nowMs, said);
+        board.collect(nowMs, reports);
+        updateAlarms(nowMs, find(nowMs, reports, values));
+        publish(nowMs, reports);
         store.add(nowMs, charted);
     }
 
-    private void publish(long nowMs, Map<String, List<ReplicaFacts>> said) {
+    private void publish(long nowMs, Map<String, List<ReplicaFacts>> reports) {
         monitoring.update(
                 new Monitoring.Sample(
                         nowMs,
                         groups,
-                        said,
+                        reports,
                         traffic.backlogs(),
                         traffic.omittedGroups(),
                         board.list()));
     }
 
-    private void tell(long nowMs, Map<Cause, Long> found) {
+    private void updateAlarms(long nowMs, Map<Cause, Long> found) {
         board.update(nowMs, found);
         List<Alarm> alarms = board.list();
         notifiers.forEach(notifier -> notifier.update(alarms));
     }
 
     private Map<Cause, Long> find(
-            long nowMs, Map<String, List<ReplicaFacts>> said, Map<Series, Double> values) {
+            long nowMs, Map<String, List<ReplicaFacts>> reports, Map<Series, Double> values) {
         Map<Cause, Long> found = new HashMap<>();
         try {
-            groups = reader.groups(said);
-            masters.look(nowMs, groups);
+            groups = reader.groups(reports);
+            masters.poll(nowMs, groups);
         } catch (ManagementException e) {
-            groups = GroupReader.standalone(said);
+            groups = GroupReader.standalone(reports);
             found.put(new Cause(Kind.NO_CONTROLLER, ""), 0L);
         }
-        found.putAll(AlarmRules.in(settings.now()).find(groups, values));
+        found.putAll(AlarmRules.in(settings.current()).find(groups, values));
         found.putAll(AlarmRules.findUnreachableWithoutReplicas(groups, disconnectedNodes.get()));
-        found.putAll(LastBackups.find(settings.now(), groups, nowMs));
-        found.putAll(Certificates.find(settings.now(), nowMs));
+        found.putAll(LastBackups.find(settings.current(), groups, nowMs));
+        found.putAll(Certificates.find(settings.current(), nowMs));
         return found;
     }
 

@@ -24,15 +24,18 @@ record SecurityBroadcast(NodeTransport transport, NodeCalls calls) {
     private static final List<String> KEY_PREFIXES =
             List.of("account.", "token.", "client-user.", "access-control");
 
-    /** It carries no values: the receiver only reads from the controller sooner than it would. */
+    /**
+     * The refresh call. It carries no values and only makes the receiver poll the controller early,
+     * so it needs no cluster secret.
+     */
     private static final NodeCall<Refresh, Refresh> REFRESH =
             new NodeCall<>("security.refresh", Refresh.class, Refresh.class, Duration.ofSeconds(5))
                     .readOnly();
 
-    /** The request and its response. */
+    /** The payload of both the request and the response. */
     public record Refresh(String sender) {}
 
-    /** Sets how this node updates its copies from the controller. */
+    /** Registers the handler that refreshes this node's copies from the controller. */
     void serve(Runnable refresh) {
         calls.serve(
                 REFRESH,
@@ -43,7 +46,8 @@ record SecurityBroadcast(NodeTransport transport, NodeCalls calls) {
     }
 
     /**
-     * Waits for the other nodes, up to the call's timeout, if any of the keys concerns security.
+     * If any changed key concerns security, makes the other nodes refresh and waits for them, up to
+     * the call's timeout.
      */
     void announce(Set<String> changedKeys) {
         if (changedKeys.stream()

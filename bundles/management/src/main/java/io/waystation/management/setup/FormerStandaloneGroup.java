@@ -13,8 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The broker group that a node had for itself until it joined a cluster. Its data is put aside once
- * it has: the cluster's group can have the same name, and begins here with an empty replica.
+ * The broker group that a standalone node hosted before it joined a cluster. Its data is moved
+ * aside after the join, because a group of the cluster may have the same name and must start here
+ * with an empty replica.
  */
 public final class FormerStandaloneGroup {
 
@@ -23,25 +24,27 @@ public final class FormerStandaloneGroup {
 
     private FormerStandaloneGroup() {}
 
-    /** Notes that the next start is to be in a cluster. */
-    static void note(Path data, String group) {
+    /**
+     * Records that the group's data must be moved aside at the next start, which joins a cluster.
+     */
+    static void markPending(Path data, String group) {
         SecretFile.write(data.resolve(FILE), group);
     }
 
     /**
-     * After that start.
+     * Moves the recorded group's data aside at startup, if a join was pending.
      *
-     * @param isAlone whether the node still is: then it did not start as it should, and goes on as
-     *     before
+     * @param isStandalone whether the node is still standalone; the join has then failed, and the
+     *     data stays in place
      */
-    public static void putAside(Path data, boolean isAlone) {
-        Path note = data.resolve(FILE);
-        if (!Files.exists(note)) {
+    public static void moveAside(Path data, boolean isStandalone) {
+        Path marker = data.resolve(FILE);
+        if (!Files.exists(marker)) {
             return;
         }
         try {
-            Path group = data.resolve("groups").resolve(Files.readString(note));
-            if (!isAlone && Files.exists(group)) {
+            Path group = data.resolve("groups").resolve(Files.readString(marker));
+            if (!isStandalone && Files.exists(group)) {
                 Path aside = group.resolveSibling(group.getFileName() + ".left");
                 for (int number = 2; Files.exists(aside); number++) {
                     aside = group.resolveSibling(group.getFileName() + ".left-" + number);
@@ -49,9 +52,10 @@ public final class FormerStandaloneGroup {
                 DurableFiles.move(group, aside);
                 LOG.info("Moved this node's standalone data to the quarantine: {}", aside);
             }
-            DurableFiles.delete(note);
+            DurableFiles.delete(marker);
         } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, "Cannot move " + note + " aside: " + e, e);
+            throw new ManagementException(
+                    Reason.FAILED, "Cannot move " + marker + " aside: " + e, e);
         }
     }
 }

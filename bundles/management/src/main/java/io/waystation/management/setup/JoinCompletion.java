@@ -7,8 +7,9 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import java.nio.file.Path;
 
 /**
- * Sets a joined node's standalone data aside at its start, before it can be given a replica of the
- * same name. The management service may start much later.
+ * Moves a newly joined node's standalone data aside at startup, before the node can be assigned a
+ * replica of the same name. It is a separate component because the management service may start
+ * much later.
  */
 @Component(
         service = {},
@@ -16,7 +17,7 @@ import java.nio.file.Path;
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class JoinCompletion {
-    /** The node settings that it reads. */
+    /** The node settings that this component reads. */
     public @interface Settings {
         String data_folder();
 
@@ -25,7 +26,7 @@ public final class JoinCompletion {
 
     @Activate
     public JoinCompletion(Settings settings) {
-        FormerStandaloneGroup.putAside(
+        FormerStandaloneGroup.moveAside(
                 Path.of(settings.data_folder()), settings.cluster_nodes().length == 0);
     }
 }

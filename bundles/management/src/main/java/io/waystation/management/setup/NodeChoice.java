@@ -1,14 +1,15 @@
 package io.waystation.management.setup;
 
 /**
- * What an operator wants this node to be.
+ * An operator's choices in the setup wizard.
  *
- * @param name by which it is known in its cluster
- * @param zone in which it stands
- * @param address by which clients and other nodes reach it
- * @param strategy of its first broker group; {@code single}: it stays alone
- * @param invitation from a node whose cluster it joins, which has the strategy then; empty: it
- *     joins none
+ * @param name the node's id in its cluster
+ * @param zone the node's zone
+ * @param address the address at which clients and other nodes reach the node
+ * @param strategy the replication strategy of its first broker group; {@code single} keeps the node
+ *     standalone
+ * @param invitation a join token, in which case the cluster's strategy applies; empty to join no
+ *     cluster
  */
 public record NodeChoice(
         String name, String zone, String address, String strategy, String invitation) {

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The settings that make a node what an operator wants it to be.
+ * Computes the setting changes that apply an operator's {@link NodeChoice} to a node.
  *
- * @param now all settings of the node
+ * @param now all current settings of the node
  */
 record NodePlan(Map<String, String> now) {
 
@@ -32,15 +32,18 @@ record NodePlan(Map<String, String> now) {
     private static final String CONSOLE = "console.address";
     private static final String EVERYWHERE = "0.0.0.0";
 
-    /** Of a group that begins with one replica: it takes messages at once. */
+    /**
+     * The setting that is lowered to 1 for a new cluster, so that its single replica accepts
+     * messages immediately.
+     */
     private static final String MIN_IN_SYNC = "broker.minInSync";
 
-    /** What the node is now. */
+    /** Returns the choice that corresponds to the current settings. */
     NodeChoice choice() {
         return new NodeChoice(of(NAME), of(ZONE), address(), of(STRATEGY), "");
     }
 
-    boolean isAlone() {
+    boolean isStandalone() {
         return of(NODES).isEmpty();
     }
 
@@ -53,30 +56,35 @@ record NodePlan(Map<String, String> now) {
     }
 
     /**
-     * @param secret of a cluster that begins
-     * @return those that become others, by key
-     * @throws ManagementException INVALID when it cannot be
+     * Computes the settings that must change.
+     *
+     * @param secret generates the secret of a new cluster
+     * @return the new values, by key
+     * @throws ManagementException INVALID if the choice cannot be applied
      */
-    Map<String, String> changes(NodeChoice wanted, Supplier<String> secret) {
-        if (!isAlone()) {
+    Map<String, String> changes(NodeChoice desired, Supplier<String> secret) {
+        if (!isStandalone()) {
             throw invalid("This node already belongs to a cluster");
         }
         Map<String, String> settings = new TreeMap<>();
-        settings.put(NAME, wanted.name());
-        settings.put(ZONE, wanted.zone());
-        if (!wanted.address().equals(address())) {
-            settings.putAll(reachable(wanted.address()));
+        settings.put(NAME, desired.name());
+        settings.put(ZONE, desired.zone());
+        if (!desired.address().equals(address())) {
+            settings.putAll(reachable(desired.address()));
         }
-        if (!wanted.invitation().isEmpty()) {
-            settings.putAll(joined(wanted, Invitation.of(wanted.invitation())));
-        } else if (!wanted.strategy().equals(Backups.STRATEGY)) {
-            settings.putAll(begun(wanted, secret));
+        if (!desired.invitation().isEmpty()) {
+            settings.putAll(joined(desired, JoinToken.of(desired.invitation())));
+        } else if (!desired.strategy().equals(Backups.STRATEGY)) {
+            settings.putAll(newCluster(desired, secret));
         }
         settings.entrySet().removeIf(each -> each.getValue().equals(of(each.getKey())));
         return settings;
     }
 
-    /** The console stays where it is: the page that asks for this is to come back. */
+    /**
+     * Returns the settings that make the node reachable at an address. The console keeps its
+     * address, so that the browser can reconnect after the restart.
+     */
     private Map<String, String> reachable(String address) {
         boolean isLocal = isLocal(address);
         return Map.of(
@@ -92,42 +100,47 @@ record NodePlan(Map<String, String> now) {
         return address.equals("localhost") || address.equals("::1") || address.startsWith("127.");
     }
 
-    /** Others can join it later, without a change on this node. */
-    private Map<String, String> begun(NodeChoice wanted, Supplier<String> secret) {
-        if (wanted.strategy().equalsIgnoreCase("raft")) {
+    /**
+     * Returns the settings of a new one-node cluster. Other nodes can join it later without any
+     * change on this node.
+     */
+    private Map<String, String> newCluster(NodeChoice desired, Supplier<String> secret) {
+        if (desired.strategy().equalsIgnoreCase("raft")) {
             throw invalid(
                     "A raft group cannot grow from one node. Choose sync, and change to raft when"
                             + " the group has three replicas");
         }
         return Map.of(
                 NODES,
-                self(wanted),
+                self(desired),
                 NAME_SERVERS,
-                at(wanted, "nameserver.port"),
+                endpoint(desired, "nameserver.port"),
                 SECRET,
                 of(SECRET).isEmpty() ? secret.get() : of(SECRET),
                 GROUPS,
-                of("broker.group") + "@" + wanted.name(),
+                of("broker.group") + "@" + desired.name(),
                 STRATEGY,
-                wanted.strategy(),
+                desired.strategy(),
                 MIN_IN_SYNC,
                 "1");
     }
 
-    private Map<String, String> joined(NodeChoice wanted, Invitation there) {
-        if (there.names().contains(wanted.name())) {
-            throw invalid("Node " + wanted.name() + " already exists; choose another name");
+    private Map<String, String> joined(NodeChoice desired, JoinToken existing) {
+        if (existing.names().contains(desired.name())) {
+            throw invalid("Node " + desired.name() + " already exists; choose another name");
         }
-        if (isLocal(wanted.address()) && !there.nodes().stream().allMatch(NodePlan::isLocalNode)) {
+        if (isLocal(desired.address())
+                && !existing.nodes().stream().allMatch(NodePlan::isLocalNode)) {
             throw invalid(
                     "Other machines cannot reach "
-                            + wanted.address()
+                            + desired.address()
                             + ": enter this node's network address");
         }
-        Map<String, String> settings = new TreeMap<>(there.settings());
-        settings.put(NODES, joined(there.nodes(), self(wanted)));
-        settings.put(NAME_SERVERS, joined(there.nameServers(), at(wanted, "nameserver.port")));
-        settings.put(EXCHANGES, joined(there.exchanges(), at(wanted, "hazelcast.port")));
+        Map<String, String> settings = new TreeMap<>(existing.settings());
+        settings.put(NODES, joined(existing.nodes(), self(desired)));
+        settings.put(
+                NAME_SERVERS, joined(existing.nameServers(), endpoint(desired, "nameserver.port")));
+        settings.put(EXCHANGES, joined(existing.exchanges(), endpoint(desired, "hazelcast.port")));
         return settings;
     }
 
@@ -135,20 +148,20 @@ record NodePlan(Map<String, String> now) {
         return isLocal(node.substring(node.indexOf('@') + 1));
     }
 
-    private static String joined(List<String> there, String own) {
-        return String.join(",", Stream.concat(there.stream(), Stream.of(own)).toList());
+    private static String joined(List<String> existing, String own) {
+        return String.join(",", Stream.concat(existing.stream(), Stream.of(own)).toList());
     }
 
-    private String self(NodeChoice wanted) {
-        return wanted.name() + "@" + at(wanted, "transport.port");
+    private String self(NodeChoice desired) {
+        return desired.name() + "@" + endpoint(desired, "transport.port");
     }
 
-    /** One of its ports, as others reach it. */
-    private String at(NodeChoice wanted, String port) {
+    /** Returns the advertised {@code host:port} for one of the node's port settings. */
+    private String endpoint(NodeChoice desired, String port) {
         if (of(port).equals("0")) {
             throw invalid(port + " is 0: a cluster requires a fixed port");
         }
-        String host = wanted.address();
+        String host = desired.address();
         String advertised = now.getOrDefault(port.replace(".port", ".advertisedPort"), "0");
         return (host.contains(":") ? "[" + host + "]" : host)
                 + ":"
@@ -156,13 +169,14 @@ record NodePlan(Map<String, String> now) {
     }
 
     /**
-     * What another node has to know to join.
+     * Creates the token with which another node joins this cluster.
      *
-     * @param voters of the controller, {@code id@host:port}
-     * @param names of all nodes
+     * @param voters the controller's voters, as {@code id@host:port}
+     * @param names the names of all nodes
      */
-    Invitation invitation(List<String> voters, List<String> names) {
-        // One, three or five begin to be asked, and tell of the others.
+    JoinToken joinToken(List<String> voters, List<String> names) {
+        // The joining node is seeded with an odd number of voters, and learns the other nodes from
+        // them.
         List<String> first = voters.subList(0, (voters.size() - 1) | 1);
         List<String> ids =
                 first.stream().map(node -> node.substring(0, node.indexOf('@'))).toList();
@@ -174,7 +188,8 @@ record NodePlan(Map<String, String> now) {
             settings.put("tls.mode", of("tls.mode"));
         }
         settings.put("controller.voters", String.join(",", ids));
-        // It gets replicas by command; until then it has to know the groups alone.
+        // The joining node is assigned replicas later by command. Until then it needs only the
+        // groups' names.
         settings.put(
                 GROUPS,
                 String.join(
@@ -182,7 +197,7 @@ record NodePlan(Map<String, String> now) {
                         list(GROUPS).stream()
                                 .map(group -> group.replaceAll("@.*", "@" + ids.getFirst()))
                                 .toList()));
-        return new Invitation(settings, first, list(NAME_SERVERS), exchanges(), names);
+        return new JoinToken(settings, first, list(NAME_SERVERS), exchanges(), names);
     }
 
     private List<String> exchanges() {
@@ -199,7 +214,7 @@ record NodePlan(Map<String, String> now) {
         return parts;
     }
 
-    private static ManagementException invalid(String why) {
-        return new ManagementException(Reason.INVALID, why);
+    private static ManagementException invalid(String reason) {
+        return new ManagementException(Reason.INVALID, reason);
     }
 }

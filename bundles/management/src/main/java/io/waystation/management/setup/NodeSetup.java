@@ -21,10 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What this node is: its name, its place, its cluster; for one operator. Any thread. */
+/**
+ * The setup wizard: sets this node's name, zone, address and cluster membership on behalf of one
+ * operator. Thread-safe.
+ */
 public final class NodeSetup {
 
-    // Both only read or write the settings file, which the node's own user can do anyway.
+    // Both actions only read or write the settings file, which the node's operating-system user can
+    // do anyway.
     public static final Action SET_UP_NODE =
             Action.of("SET_UP_NODE", Role.ADMINISTRATOR)
                     .previewedBy(Role.ADMINISTRATOR)
@@ -32,7 +36,10 @@ public final class NodeSetup {
     public static final Action INVITE_NODE =
             Action.of("INVITE_NODE", Role.ADMINISTRATOR).allowedForLocalUser();
 
-    /** Settings that a refused change has left behind, with the reason above them. */
+    /**
+     * The file in which the launcher keeps settings that failed to start. Its first line holds the
+     * reason.
+     */
     private static final String REFUSED = "etc/waystation.properties.refused";
 
     private final ActionContext context;
@@ -43,7 +50,9 @@ public final class NodeSetup {
     private final NodeTls tls;
 
     /**
-     * @param data of this node
+     * Creates the feature for one session.
+     *
+     * @param data this node's data directory
      */
     public NodeSetup(
             ActionContext context,
@@ -60,12 +69,12 @@ public final class NodeSetup {
         this.data = data;
     }
 
-    /** Whether it can still be made part of a cluster. */
+    /** Returns whether the node is standalone, and so can still create or join a cluster. */
     public boolean isAlone() {
         return self.isStandalone();
     }
 
-    /** What it is now. */
+    /** Returns the node's current setup. */
     public NodeChoice now() {
         return context.read(SET_UP_NODE, () -> plan().choice());
     }
@@ -75,23 +84,23 @@ public final class NodeSetup {
     }
 
     /**
-     * The settings that would be changed, by key, but for secrets.
+     * Returns the settings that would change, by key, with the cluster secret masked.
      *
-     * @throws ManagementException INVALID when it cannot be
+     * @throws ManagementException INVALID if the choice cannot be applied
      */
-    public Map<String, String> preview(NodeChoice wanted) {
+    public Map<String, String> preview(NodeChoice desired) {
         return context.preview(
                 SET_UP_NODE,
                 () -> {
-                    Map<String, String> changes = new TreeMap<>(changes(wanted));
+                    Map<String, String> changes = new TreeMap<>(changes(desired));
                     changes.computeIfPresent(NodePlan.SECRET, (key, secret) -> "***");
                     return changes;
                 });
     }
 
-    private Map<String, String> changes(NodeChoice wanted) {
+    private Map<String, String> changes(NodeChoice desired) {
         if (isAlone()
-                && !wanted.invitation().isEmpty()
+                && !desired.invitation().isEmpty()
                 && tls.isEnforced()
                 && !plan().of("tls.mode").equals(TlsPolicy.ENFORCING.label())) {
             throw new ManagementException(
@@ -99,32 +108,36 @@ public final class NodeSetup {
                     "This node would enforce TLS on the whole cluster: run 'waystation tls mode"
                             + " disabled' first. It then adopts the cluster's mode.");
         }
-        return plan().changes(wanted, SecretFile::random);
+        return plan().changes(desired, SecretFile::random);
     }
 
     /**
      * Creates the cluster CA unless the node joins a cluster, and writes the settings for the next
-     * start. If that start fails, the node uses its previous settings and {@link #refusal} says
-     * why.
+     * start. If that start fails, the node uses its previous settings and {@link #refusal} returns
+     * the reason.
      *
-     * @throws ManagementException INVALID when it cannot be; nothing is changed then
+     * @throws ManagementException INVALID if the choice cannot be applied; nothing is changed then
      */
-    public void apply(NodeChoice wanted) {
+    public void apply(NodeChoice desired) {
         context.change(
                 SET_UP_NODE,
-                new Change(wanted.name(), self.id(), String.join(", ", preview(wanted).keySet())),
+                new Change(desired.name(), self.id(), String.join(", ", preview(desired).keySet())),
                 () -> {
-                    if (isAlone() && wanted.invitation().isEmpty()) {
+                    if (isAlone() && desired.invitation().isEmpty()) {
                         tls.admin().createAuthority();
                     }
-                    Map<String, String> after = settings.change(changes(wanted));
-                    if (!wanted.invitation().isEmpty()) {
-                        FormerStandaloneGroup.note(data, new NodePlan(after).of("broker.group"));
+                    Map<String, String> after = settings.change(changes(desired));
+                    if (!desired.invitation().isEmpty()) {
+                        FormerStandaloneGroup.markPending(
+                                data, new NodePlan(after).of("broker.group"));
                     }
                 });
     }
 
-    /** Why the node did not start with what was last written; empty: it did. */
+    /**
+     * Returns why the node failed to start with the last written settings, or empty if it started
+     * with them.
+     */
     public String refusal() {
         return context.read(
                 Nodes.SEE_NODES,
@@ -142,23 +155,24 @@ public final class NodeSetup {
     }
 
     /**
-     * A text with which another node joins the cluster of this one, as its {@link
-     * NodeChoice#invitation}. The cluster's secret is in it.
+     * Returns a join token, which another node passes as its {@link NodeChoice#invitation} to join
+     * this cluster. The token contains the cluster secret.
      *
-     * @throws ManagementException INVALID on a node that is alone
+     * @throws ManagementException INVALID on a standalone node
      */
     public String invite() {
         return context.apply(
                 INVITE_NODE,
                 new Change("", "", ""),
                 () -> {
-                    ControllerView view = controller.view().orElseThrow(Controller::alone);
+                    ControllerView view =
+                            controller.view().orElseThrow(Controller::standaloneError);
                     Map<String, String> addresses = self.addresses();
                     List<String> voters =
                             view.state().voters().nodes().stream()
                                     .map(node -> node + "@" + addresses.get(node.value()))
                                     .toList();
-                    return plan().invitation(voters, List.copyOf(addresses.keySet()))
+                    return plan().joinToken(voters, List.copyOf(addresses.keySet()))
                             .updatedFrom(view.state().topology())
                             .text();
                 });

@@ -16,7 +16,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes the settings and the key of a link on this node, for its next start. Thread-safe. */
+/**
+ * Writes the settings and the key of a disaster-recovery link on this node, for its next start.
+ * Thread-safe.
+ */
 public record LinkSetup(LocalSettings settings, Path data) {
     static final NodeCall<String, Description> DESCRIBE =
             new NodeCall<>("dr.describe", String.class, Description.class);
@@ -30,14 +33,14 @@ public record LinkSetup(LocalSettings settings, Path data) {
     private static final String PASSWORD_FILE = "etc/dr-link.password";
 
     /**
-     * A node's settings.
+     * A node's link settings.
      *
-     * @param site empty if it has never been paired
-     * @param address of its link port
+     * @param site the node's site; empty if it has never been paired
+     * @param address the {@code host:port} of its link port
      */
     public record Description(String cluster, String site, String address) {}
 
-    /** Makes a node part of a site. */
+    /** The request that makes a node part of a site. */
     record Assignment(String site, TokenCipher.Sealed token) {}
 
     /** Serves the calls of the node that pairs the site. */
@@ -77,7 +80,7 @@ public record LinkSetup(LocalSettings settings, Path data) {
             changes.put("dr.witness", token.witness());
         }
         try {
-            // First, because invalid settings must leave an existing key alone.
+            // Change the settings first, so that invalid settings leave an existing key untouched.
             Map<String, String> unused = settings.change(changes);
             String password = SecretFile.random();
             SecretFile.write(data.resolveSibling(PASSWORD_FILE), password + "\n");

@@ -14,12 +14,13 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Everything that a node needs to take part in a link. It contains the link's private key.
+ * The information that a node needs to take part in a disaster-recovery link, including the link's
+ * private key.
  *
  * @param nodes the value of {@code dr.nodes}
- * @param groups that are mirrored; empty for all
- * @param witness its address; may be empty
- * @param key with its certificate, as PEM
+ * @param groups the mirrored groups; empty for all
+ * @param witness the witness's address; may be empty
+ * @param key the private key and its certificate, as PEM
  */
 public record PairingToken(
         String cluster,
@@ -48,7 +49,7 @@ public record PairingToken(
                     return token;
                 }
             } catch (IOException | IllegalArgumentException | WaystationException e) {
-                // The cause could quote the key.
+                // The cause is dropped, because its message could quote the key.
             }
         }
         throw new ManagementException(

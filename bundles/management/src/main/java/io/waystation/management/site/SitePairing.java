@@ -37,7 +37,7 @@ public final class SitePairing {
     /** A token, which is shown only once. */
     public record CreatedPairing(String token) {}
 
-    /** The site that this cluster has become, and the nodes to restart. */
+    /** The result of a join: this cluster's site name and the nodes that must be restarted. */
     public record JoinedSite(String site, List<String> restart) {}
 
     public SitePairing(
@@ -53,7 +53,7 @@ public final class SitePairing {
         this.data = data;
     }
 
-    /** Returns the groups that can be chosen. */
+    /** Returns the broker groups that can be mirrored. */
     public List<String> groups() {
         return context.preview(PAIR_SITES, knownGroups);
     }
@@ -62,7 +62,7 @@ public final class SitePairing {
      * Makes this cluster the primary site.
      *
      * @param mirrorNodes the {@code host:port} of each mirror node's link port, separated by commas
-     * @param groups separated by commas; empty for all
+     * @param groups the groups to mirror, separated by commas; empty for all
      */
     @Endpoint(
             route = "POST /dr/pair",
@@ -152,7 +152,10 @@ public final class SitePairing {
                 "The link needs the broker groups " + chosen + ", but this cluster has " + known);
     }
 
-    /** Fails before anything is written if a node is unreachable or belongs to another site. */
+    /**
+     * Reads the link settings of all nodes. It fails, before anything is written, if a node is
+     * unreachable or belongs to another site.
+     */
     private List<LinkSetup.Description> describe(String site) {
         List<LinkSetup.Description> all =
                 nodes.get().stream()

@@ -22,7 +22,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Disaster recovery between two sites, for one operator. Thread-safe; methods block. */
+/**
+ * Monitors and controls disaster recovery between two sites on behalf of one operator. Thread-safe;
+ * methods block.
+ */
 public final class Sites {
 
     public static final Action SEE_SITES = Action.of("SEE_SITES", Role.VIEWER);
@@ -61,7 +64,8 @@ public final class Sites {
     }
 
     /**
-     * What one site held at a switchover; {@code offsets} and {@code state} are SHA-256 digests.
+     * A summary of one site's data at a switchover; {@code offsets} and {@code state} are SHA-256
+     * digests.
      */
     public record Digest(
             String group, String site, long position, long queues, String offsets, String state) {}
@@ -94,7 +98,8 @@ public final class Sites {
     }
 
     /**
-     * What a failover of one group keeps and loses, as in {@link DisasterRecovery.FailoverPreview}.
+     * The data that a failover of one group would keep and lose, as in {@link
+     * DisasterRecovery.FailoverPreview}.
      */
     public record FailoverPreview(
             String group, String site, long position, long lostMessages, String detail) {
@@ -207,21 +212,25 @@ public final class Sites {
                                                 name -> procedure.apply(link, name))));
     }
 
-    private static List<GroupName> groups(List<DisasterRecovery.LinkState> links, String wanted) {
+    private static List<GroupName> groups(
+            List<DisasterRecovery.LinkState> links, String requested) {
         List<GroupName> groups =
                 links.stream()
                         .map(DisasterRecovery.LinkState::group)
-                        .filter(name -> wanted.isEmpty() || name.value().equals(wanted))
+                        .filter(name -> requested.isEmpty() || name.value().equals(requested))
                         .toList();
         if (groups.isEmpty()) {
             throw new ManagementException(
                     ManagementException.Reason.NOT_FOUND,
-                    ("The DR link does not include broker group " + wanted).strip());
+                    ("The DR link does not include broker group " + requested).strip());
         }
         return groups;
     }
 
-    /** Groups move concurrently, and one that fails does not hold back the others. */
+    /**
+     * Runs a procedure for all groups concurrently, so that one that fails does not hold back the
+     * others.
+     */
     private static List<Report> forEach(
             List<GroupName> groups, Function<GroupName, DisasterRecovery.Transition> procedure) {
         List<Future<DisasterRecovery.Transition>> results;

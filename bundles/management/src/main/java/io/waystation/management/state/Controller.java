@@ -33,11 +33,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** The cluster's controller, by the way that this node has to it. Any thread; waits for answers. */
+/** A blocking facade for this node's access to the cluster's controller. Thread-safe. */
 public final class Controller {
 
-    /** More than the service promises to take. */
-    private static final long ANSWER_S_MAX = 12;
+    /** Timeout for a response. It exceeds the controller service's own deadline. */
+    private static final long TIMEOUT_S = 12;
 
     private final BundleContext context;
 
@@ -46,28 +46,31 @@ public final class Controller {
     }
 
     /**
-     * All that it knows; empty on a node that is alone.
+     * Returns the controller's current view of the cluster, or empty on a standalone node.
      *
-     * @throws ManagementException FAILED while no voter leads
+     * @throws ManagementException FAILED if the controller has no leader
      */
     public Optional<ControllerView> view() {
-        return ask(MastershipAdmin.class, MastershipAdmin::view);
-    }
-
-    /** The same, with what a majority of the voters has heard of replicas last. */
-    public Optional<ControllerView> wideView() {
-        return ask(MastershipAdmin.class, MastershipAdmin::wideView);
+        return call(MastershipAdmin.class, MastershipAdmin::view);
     }
 
     /**
-     * Has a replica elected that may lack something.
+     * Returns the controller's view, including the last replica reports that a majority of the
+     * voters has received.
+     */
+    public Optional<ControllerView> wideView() {
+        return call(MastershipAdmin.class, MastershipAdmin::wideView);
+    }
+
+    /**
+     * Performs an unclean election of a replica that may lack messages.
      *
-     * @throws ManagementException INVALID when something else was decided meanwhile, FAILED when
-     *     nobody was elected
+     * @throws ManagementException INVALID if the group has changed since {@code version}, FAILED if
+     *     no master was elected
      */
     public void elect(String group, long version, String node) {
         Optional<GroupRecord> unused =
-                ask(
+                call(
                         MastershipAdmin.class,
                         admin ->
                                 admin.electUnclean(
@@ -75,12 +78,13 @@ public final class Controller {
     }
 
     /**
-     * Has another replica become master.
+     * Hands a group's mastership over to another replica.
      *
-     * @throws ManagementException INVALID when it is not in sync, FAILED when it did not come to it
+     * @throws ManagementException INVALID if the candidate is not in sync, FAILED if the handover
+     *     did not complete
      */
     public GroupRecord handOver(String group, String candidate) {
-        return ask(
+        return call(
                         MastershipAdmin.class,
                         admin -> admin.handOver(new GroupName(group), new NodeId(candidate)))
                 .orElseThrow(
@@ -90,13 +94,10 @@ public final class Controller {
                                         "This node is standalone: no other replica can take over"));
     }
 
-    /**
-     * Tells the master of a group whose strategy elects by itself to give its mastership to
-     * another.
-     */
+    /** Requests a handover in a group that elects its own master. Does not wait for the result. */
     public void orderHandOver(String name, String from, String to) {
         Optional<GroupName> unused =
-                ask(
+                call(
                         MastershipAdmin.class,
                         admin -> {
                             GroupName group = new GroupName(name);
@@ -105,11 +106,11 @@ public final class Controller {
                         });
     }
 
-    /** Says why a group has its present master, for its history. */
+    /** Records the cause of a master change in the group's election history. */
     public void explain(String group, String masterTerm, Election.Cause cause) {
         String[] term = masterTerm.split("\\.", -1);
         Optional<GroupName> unused =
-                ask(
+                call(
                         MastershipAdmin.class,
                         admin -> {
                             GroupName name = new GroupName(group);
@@ -125,23 +126,27 @@ public final class Controller {
     }
 
     /**
-     * Asks for something about the configuration document.
+     * Runs a request against the configuration document.
      *
-     * @throws ManagementException INVALID when it cannot be, FAILED while no voter leads
+     * @throws ManagementException INVALID if the request is rejected, FAILED if the controller has
+     *     no leader
      */
-    public <T> T document(Function<ConfigurationDocument, CompletionStage<T>> question) {
-        return ask(ConfigurationDocument.class, question).orElseThrow(Controller::alone);
+    public <T> T document(Function<ConfigurationDocument, CompletionStage<T>> request) {
+        return call(ConfigurationDocument.class, request).orElseThrow(Controller::standaloneError);
     }
 
     /** Returns whether a controller voter is running on this node. */
     public boolean isVoting() {
-        return ask(LocalVoter.class, voter -> CompletableFuture.completedStage(voter.isRunning()))
+        return call(LocalVoter.class, voter -> CompletableFuture.completedStage(voter.isRunning()))
                 .orElse(false);
     }
 
-    /** Returns what this node's voter has applied, without asking a leader. It can be stale. */
+    /**
+     * Returns the state that this node's voter has applied, without contacting the leader. It can
+     * be stale.
+     */
     public Optional<ControllerState> localState() {
-        return ask(
+        return call(
                         LocalVoterState.class,
                         voter -> CompletableFuture.completedStage(voter.applied()))
                 .flatMap(state -> state);
@@ -154,19 +159,22 @@ public final class Controller {
      */
     public void changeTopology(String author, TopologyChange change) {
         Topology unused =
-                ask(TopologyAdmin.class, admin -> admin.change(author, change))
-                        .orElseThrow(Controller::alone);
+                call(TopologyAdmin.class, admin -> admin.change(author, change))
+                        .orElseThrow(Controller::standaloneError);
     }
 
-    public static ManagementException alone() {
+    public static ManagementException standaloneError() {
         return new ManagementException(
                 Reason.INVALID,
                 "This node is standalone: it is configured by its settings file only");
     }
 
-    /** What the consoles of the cluster share; FAILED while no voter leads. */
-    public KeyValueCache.Original keyValues() {
-        return new KeyValueCache.Original() {
+    /**
+     * Returns the controller's shared key-value store. Its calls throw FAILED while the controller
+     * has no leader.
+     */
+    public KeyValueCache.Source keyValues() {
+        return new KeyValueCache.Source() {
             @Override
             public KeyValues read() {
                 return shared(KeyValueStore::read);
@@ -179,30 +187,30 @@ public final class Controller {
         };
     }
 
-    private <T> T shared(Function<KeyValueStore, CompletionStage<T>> question) {
-        return ask(KeyValueStore.class, question)
+    private <T> T shared(Function<KeyValueStore, CompletionStage<T>> request) {
+        return call(KeyValueStore.class, request)
                 .orElseThrow(
                         () ->
                                 new ManagementException(
                                         Reason.FAILED, "This node's controller is still starting"));
     }
 
-    private <S, T> Optional<T> ask(Class<S> type, Function<S, CompletionStage<T>> question) {
+    private <S, T> Optional<T> call(Class<S> type, Function<S, CompletionStage<T>> request) {
         ServiceReference<S> reference = context.getServiceReference(type);
         S service = reference == null ? null : context.getService(reference);
         if (reference == null || service == null) {
             return Optional.empty();
         }
         try {
-            return Optional.of(await(question.apply(service)));
+            return Optional.of(await(request.apply(service)));
         } finally {
             context.ungetService(reference);
         }
     }
 
-    private static <T> T await(CompletionStage<T> answer) {
+    private static <T> T await(CompletionStage<T> response) {
         try {
-            return answer.toCompletableFuture().get(ANSWER_S_MAX, TimeUnit.SECONDS);
+            return response.toCompletableFuture().get(TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             Reason reason =

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
-/** Reports each damaged management file for an hour after its last finding. Thread-safe. */
+/**
+ * Raises an alarm for each damaged management file, for an hour after the damage was last detected.
+ * Thread-safe.
+ */
 public final class DamageAlarms implements NodeAlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(DamageAlarms.class);
     private static final long DURATION_NS = TimeUnit.HOURS.toNanos(1);
@@ -24,7 +27,7 @@ public final class DamageAlarms implements NodeAlarmSource {
     /**
      * Raises the alarm for a file, or extends it.
      *
-     * @param what continues a sentence that begins with the file, and says what is lost
+     * @param what the rest of a sentence that starts with the file's name, stating what is lost
      */
     public void raise(Path file, String what) {
         String message = file + " " + what + ". Check the disk.";

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** A database of this node alone, in one file. Any thread. */
+/** An embedded H2 database that is local to this node and stored in one file. Thread-safe. */
 public final class H2Database implements AutoCloseable {
 
     private static final int DAMAGED_FILES_MAX = 10;
@@ -34,7 +34,7 @@ public final class H2Database implements AutoCloseable {
 
     private static final long LOCK_MS_MAX = TimeUnit.SECONDS.toMillis(60);
 
-    private final Path folder;
+    private final Path directory;
     private final Path file;
     private final DamageAlarms alarms = new DamageAlarms();
     private final JdbcDataSource source;
@@ -42,51 +42,52 @@ public final class H2Database implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Reads one row.
+     * Maps one row to an object.
      *
-     * @param <T> what it is read as
+     * @param <T> the type of the result
      */
     public interface Reader<T> {
         T read(ResultSet row) throws SQLException;
     }
 
-    /** Sees one row after the other. */
+    /** Receives the rows of a query one at a time. */
     public interface Visitor {
         void visit(ResultSet row) throws SQLException;
     }
 
-    /** Several statements that belong together. */
+    /** The statements of one transaction. */
     public interface Work {
-        void in(Connection connection) throws SQLException;
+        void run(Connection connection) throws SQLException;
     }
 
-    private H2Database(Path folder, Path file, JdbcDataSource source, JdbcConnectionPool pool) {
-        this.folder = folder;
+    private H2Database(Path directory, Path file, JdbcDataSource source, JdbcConnectionPool pool) {
+        this.directory = directory;
         this.file = file;
         this.source = source;
         this.pool = pool;
     }
 
     /**
-     * Opens the database, or makes it, in a folder that only the node's user can enter. A damaged
+     * Opens or creates the database in a directory that only the node's user can access. A damaged
      * file is renamed and replaced by an empty database, so that it does not stop the node.
      *
-     * @param writeDelayMs how long a commit may be in memory alone; 0: it is in the file when it
-     *     returns
      * @param schema names the database file; its missing migrations are applied
-     * @throws ManagementException FAILED when it cannot be read or another process has it
+     * @param writeDelayMs how long a commit may stay in memory only; with 0, it is in the file when
+     *     the commit returns
+     * @throws ManagementException FAILED if the file cannot be read or another process has locked
+     *     it
      */
-    public static H2Database open(Path folder, Schema schema, long writeDelayMs) {
-        makeFolder(folder);
+    public static H2Database open(Path directory, Schema schema, long writeDelayMs) {
+        createDirectory(directory);
         try {
             try {
-                return openFile(folder, schema, writeDelayMs);
+                return openFile(directory, schema, writeDelayMs);
             } catch (SQLException e) {
                 if (!DatabaseDamage.isCauseOf(e)) {
                     throw e;
                 }
-                Path kept = setAside(fileOf(folder, schema), e);
-                H2Database empty = openFile(folder, schema, writeDelayMs);
+                Path kept = setAside(fileOf(directory, schema), e);
+                H2Database empty = openFile(directory, schema, writeDelayMs);
                 empty.alarms.raise(
                         empty.file,
                         "was damaged and is replaced by an empty database: its audit records or chart history are lost. The old file is kept as %s (%s)"
@@ -96,13 +97,13 @@ public final class H2Database implements AutoCloseable {
         } catch (SQLException e) {
             throw new ManagementException(
                     Reason.FAILED,
-                    "The database in " + folder + " cannot be opened: " + e.getMessage(),
+                    "The database in " + directory + " cannot be opened: " + e.getMessage(),
                     e);
         }
     }
 
-    private static Path fileOf(Path folder, Schema schema) {
-        return folder.resolve(schema.name() + ".mv.db");
+    private static Path fileOf(Path directory, Schema schema) {
+        return directory.resolve(schema.name() + ".mv.db");
     }
 
     private static Path setAside(Path file, SQLException damage) throws SQLException {
@@ -121,15 +122,16 @@ public final class H2Database implements AutoCloseable {
         return kept;
     }
 
-    private static H2Database openFile(Path folder, Schema schema, long writeDelayMs)
+    private static H2Database openFile(Path directory, Schema schema, long writeDelayMs)
             throws SQLException {
-        // It outlives readers that are interrupted; another may have to wait for a slow disk; the
-        // node closes it itself.
+        // The "retry:" prefix keeps the file usable after a reader is interrupted. The long lock
+        // timeout allows for a slow disk, and H2's shutdown hook is off because the node closes the
+        // database.
         JdbcDataSource source = new JdbcDataSource();
         source.setUser("sa");
         source.setURL(
                 "jdbc:h2:retry:"
-                        + folder.resolve(schema.name()).toAbsolutePath()
+                        + directory.resolve(schema.name()).toAbsolutePath()
                         + ";WRITE_DELAY="
                         + writeDelayMs
                         + ";LOCK_TIMEOUT="
@@ -143,11 +145,11 @@ public final class H2Database implements AutoCloseable {
             pool.dispose();
             throw e;
         }
-        return new H2Database(folder, fileOf(folder, schema), source, pool);
+        return new H2Database(directory, fileOf(directory, schema), source, pool);
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     Path file() {
@@ -173,17 +175,18 @@ public final class H2Database implements AutoCloseable {
         }
     }
 
-    private static void makeFolder(Path folder) {
+    private static void createDirectory(Path directory) {
         try {
-            if (!Files.isDirectory(folder)) {
+            if (!Files.isDirectory(directory)) {
                 Files.createDirectory(
-                        folder,
+                        directory,
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rwx------")));
-                DurableFiles.fsync(folder.resolve(".."));
+                DurableFiles.fsync(directory.resolve(".."));
             }
         } catch (IOException e) {
-            throw new ManagementException(Reason.FAILED, "Cannot create " + folder + ": " + e, e);
+            throw new ManagementException(
+                    Reason.FAILED, "Cannot create " + directory + ": " + e, e);
         }
     }
 
@@ -193,7 +196,7 @@ public final class H2Database implements AutoCloseable {
         return found;
     }
 
-    /** For many rows, of which none is to be kept. */
+    /** Streams a query's rows to a visitor, without collecting them in memory. */
     public void each(String sql, Visitor visitor, Object... values) {
         try (Connection connection = connect();
                 PreparedStatement statement = prepare(connection, sql, values);
@@ -206,9 +209,7 @@ public final class H2Database implements AutoCloseable {
         }
     }
 
-    /**
-     * @return whether it was exactly one row
-     */
+    /** Executes an update, and returns whether it affected exactly one row. */
     public boolean update(String sql, Object... values) throws SQLException {
         try (Connection connection = connect();
                 PreparedStatement statement = prepare(connection, sql, values)) {
@@ -216,12 +217,12 @@ public final class H2Database implements AutoCloseable {
         }
     }
 
-    /** All of it is done, or nothing. */
+    /** Runs the work in one transaction, which is rolled back on failure. */
     public void transaction(Work work) {
         try (Connection connection = connect()) {
             connection.setAutoCommit(false);
             try {
-                work.in(connection);
+                work.run(connection);
                 connection.commit();
             } finally {
                 connection.rollback();
@@ -244,7 +245,10 @@ public final class H2Database implements AutoCloseable {
         return failure;
     }
 
-    /** Who has waited for a connection must not open the database again. */
+    /**
+     * Takes a connection from the pool. The closed flag is checked afterwards, so that a caller
+     * that waited for a connection does not reopen the database.
+     */
     private Connection connect() throws SQLException {
         Connection connection = pool.getConnection();
         if (isClosed) {
@@ -268,7 +272,8 @@ public final class H2Database implements AutoCloseable {
     }
 
     /**
-     * What is under way ends with a failure. That may have all connections of the pool, and wait.
+     * Closes the database and fails the operations in flight. It uses a separate connection,
+     * because blocked operations may hold all pooled ones.
      */
     @Override
     public void close() {

@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * This node's copy of what the consoles of its cluster share: accounts and settings. The controller
- * has the original, which alone is changed; the copy is what a node goes by, also while no voter
- * leads. A node that is alone has nothing but its copy. Any thread.
+ * This node's cache of the key-value store that all consoles share: accounts and settings. Changes
+ * go to the authoritative copy in the controller. Reads use the cache, so they work while the
+ * controller has no leader. On a standalone node the cache is the only copy. Thread-safe.
  *
  * <p>A change is fsynced before it takes effect, to a {@link KeyValueFile} and then to H2. The
  * previous release reads and writes only H2, so the higher revision applies at startup.
@@ -40,65 +40,76 @@ public final class KeyValueCache {
                     "create table if not exists key_value_revision (revision bigint not null)");
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyValueCache.class);
-    private static final int TRIES_MAX = 50;
+    private static final int ATTEMPTS_MAX = 50;
 
     private final H2Database database;
     private final KeyValueFile file;
-    private final Optional<Original> original;
+    private final Optional<Source> source;
     private final SecureRandom random = new SecureRandom();
-    private final AtomicLong readings = new AtomicLong();
-    private volatile KeyValues now;
+    private final AtomicLong readSequence = new AtomicLong();
+    private volatile KeyValues current;
     private volatile Consumer<Set<String>> onClusterChange = _ -> {};
-    private long kept;
+    private long installedRead;
 
-    /** What the controller has. Waits for its answers, which are FAILED while no voter leads. */
-    public interface Original {
+    /**
+     * The authoritative store in the controller. Calls block, and throw FAILED while the controller
+     * has no leader.
+     */
+    public interface Source {
         KeyValues read();
 
-        /** False when others came first. */
+        /**
+         * Applies the changes if the store is still at {@code seenRevision}, and returns false
+         * otherwise.
+         */
         boolean change(long seenRevision, Map<String, String> changes);
     }
 
     /**
-     * @param database with the {@link #SCHEMA}
-     * @param original of the cluster; empty on a node that is alone
+     * Loads the cache.
+     *
+     * @param database a database with the {@link #SCHEMA}
+     * @param source the cluster's store; empty on a standalone node
      */
-    public KeyValueCache(H2Database database, Optional<Original> original) {
+    public KeyValueCache(H2Database database, Optional<Source> source) {
         this.database = database;
-        this.original = original;
-        file = new KeyValueFile(database.folder().resolve("key-values"));
-        now = load();
+        this.source = source;
+        file = new KeyValueFile(database.directory().resolve("key-values"));
+        current = load();
     }
 
-    /** Sets what {@link #change} calls with the changed keys before it returns, in a cluster. */
+    /**
+     * Sets the listener that {@link #change} calls with the changed keys before it returns. It is
+     * not called on a standalone node.
+     */
     public void onClusterChange(Consumer<Set<String>> listener) {
         onClusterChange = listener;
     }
 
-    public KeyValues now() {
-        return now;
+    public KeyValues current() {
+        return current;
     }
 
     /**
-     * Takes over what was changed elsewhere.
+     * Reloads the cache from the controller.
      *
-     * @throws ManagementException FAILED while no voter leads
+     * @throws ManagementException FAILED if the controller has no leader
      */
     public void refresh() {
-        original.ifPresent(
+        source.ifPresent(
                 cluster -> {
-                    long reading = readings.incrementAndGet();
+                    long sequence = readSequence.incrementAndGet();
                     KeyValues read = cluster.read();
-                    if (read.revision() == 0 && now.revision() > 0) {
+                    if (read.revision() == 0 && current.revision() > 0) {
                         LOG.info("Importing this node's accounts and settings into the cluster");
-                        boolean unused = cluster.change(0, now.values());
+                        boolean unused = cluster.change(0, current.values());
                         read = cluster.read();
                     }
-                    keep(reading, read);
+                    install(sequence, read);
                 });
     }
 
-    /** The same, where nothing is lost if it cannot be done. */
+    /** Reloads the cache from the controller, and keeps the cached values if that fails. */
     public void refreshIfPossible() {
         try {
             refresh();
@@ -108,11 +119,11 @@ public final class KeyValueCache {
     }
 
     /**
-     * Changes something for all consoles.
+     * Changes values for all consoles, with optimistic concurrency control.
      *
-     * @param work says what is to be changed in what it is given, nothing if it is empty; called
-     *     again when others came first
-     * @throws ManagementException FAILED while no voter leads
+     * @param work computes the changes from the current values, or returns an empty map for none;
+     *     called again after a concurrent change
+     * @throws ManagementException FAILED if the controller has no leader
      */
     public void change(Function<KeyValues, Map<String, String>> work) {
         change(work, onClusterChange);
@@ -120,18 +131,18 @@ public final class KeyValueCache {
 
     private void change(
             Function<KeyValues, Map<String, String>> work, Consumer<Set<String>> listener) {
-        for (int i = 0; i < TRIES_MAX; i++) {
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
             refresh();
-            KeyValues seen = now;
+            KeyValues seen = current;
             Map<String, String> changes = work.apply(seen);
             if (changes.isEmpty()) {
                 return;
             }
-            if (original.isEmpty()) {
-                if (changeHere(seen.revision(), changes)) {
+            if (source.isEmpty()) {
+                if (changeLocally(seen.revision(), changes)) {
                     return;
                 }
-            } else if (original.get().change(seen.revision(), changes)) {
+            } else if (source.get().change(seen.revision(), changes)) {
                 refresh();
                 listener.accept(changes.keySet());
                 return;
@@ -140,47 +151,53 @@ public final class KeyValueCache {
         throw new ManagementException(Reason.FAILED, "Too many concurrent changes; try again");
     }
 
-    /** The same; while no voter leads it is so on this node alone, until one does again. */
-    public void changeAtLeastHere(Function<KeyValues, Map<String, String>> work) {
+    /**
+     * Changes values for all consoles if possible. Without a controller leader, the change applies
+     * only on this node, until the next successful refresh overwrites it.
+     */
+    public void changeWithLocalFallback(Function<KeyValues, Map<String, String>> work) {
         try {
             change(work, _ -> {});
         } catch (ManagementException e) {
             if (e.reason() != Reason.FAILED) {
                 throw e;
             }
-            KeyValues seen = now;
-            while (!changeHere(seen.revision(), work.apply(seen))) {
-                seen = now;
+            KeyValues seen = current;
+            while (!changeLocally(seen.revision(), work.apply(seen))) {
+                seen = current;
             }
         }
     }
 
     /**
-     * Puts back values that this copy has lost. In a cluster they last only if the controller has
-     * no values at all.
+     * Restores values that this cache has lost. In a cluster they persist only if the controller
+     * has no values at all.
      */
     public synchronized void restoreLocally(Map<String, String> values) {
-        boolean unused = changeHere(now.revision(), values);
+        boolean unused = changeLocally(current.revision(), values);
     }
 
-    private synchronized boolean changeHere(long seenRevision, Map<String, String> changes) {
+    private synchronized boolean changeLocally(long seenRevision, Map<String, String> changes) {
         KeyValues.Result result =
-                now.apply(new ChangeKeyValues(random.nextLong(), seenRevision, changes));
+                current.apply(new ChangeKeyValues(random.nextLong(), seenRevision, changes));
         if (result.verdict() == Verdict.INVALID) {
             throw new ManagementException(Reason.INVALID, KeyValues.TOO_MUCH);
         }
-        keep(readings.incrementAndGet(), result.keyValues());
+        install(readSequence.incrementAndGet(), result.keyValues());
         return result.verdict() == Verdict.CONFIRMED;
     }
 
-    /** What was asked for earlier than what is here already is older than that. */
-    private synchronized void keep(long reading, KeyValues next) {
-        if (reading < kept || next.equals(now)) {
+    /**
+     * Persists and publishes a read result, unless a read that started later has already been
+     * applied.
+     */
+    private synchronized void install(long sequence, KeyValues next) {
+        if (sequence < installedRead || next.equals(current)) {
             return;
         }
         writeFile(next);
-        kept = reading;
-        now = next;
+        installedRead = sequence;
+        current = next;
         writeRows(next);
     }
 
@@ -193,7 +210,10 @@ public final class KeyValueCache {
         }
     }
 
-    /** The change is already durable in the file, so a failure here does not undo it. */
+    /**
+     * Writes the second copy to H2. The change is already durable in the file, so a failure is only
+     * logged.
+     */
     private void writeRows(KeyValues next) {
         try {
             database.transaction(connection -> write(connection, next));

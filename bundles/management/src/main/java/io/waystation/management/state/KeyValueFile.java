@@ -27,9 +27,9 @@ record KeyValueFile(Path path) {
     private static final int VERSION = 1;
 
     /**
-     * Returns the content, or nothing if there is no file.
+     * Returns the content, or empty if there is no file.
      *
-     * @throws IOException also if the file is damaged
+     * @throws IOException if the file is unreadable or damaged
      */
     Optional<KeyValues> read() throws IOException {
         if (Files.notExists(path)) {

@@ -6,13 +6,13 @@ import io.waystation.management.ManagementException.Reason;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** What the broker on this node does for its operators. Any thread. */
+/** Looks up the management services of the broker on this node. Thread-safe. */
 public record LocalBroker(BundleContext context) {
 
     /**
-     * A service of the broker's.
+     * Returns one of the broker's services.
      *
-     * @throws ManagementException FAILED when none runs on this node
+     * @throws ManagementException FAILED if no broker runs on this node
      */
     public <T> T service(Class<T> type) {
         ServiceReference<T> reference = context.getServiceReference(type);

@@ -10,21 +10,25 @@ import org.osgi.framework.ServiceReference;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** The settings in this node's {@code etc}, which the launcher reads and changes. Any thread. */
+/**
+ * Reads and changes the settings file in this node's {@code etc} directory through the launcher.
+ * Thread-safe.
+ */
 public record LocalSettings(BundleContext context) {
 
     private static final String SETTINGS = "(waystation.node=settings)";
 
-    /** All of them, as they hold from the next start on. */
+    /** Returns all settings as they will apply at the next start. */
     public Map<String, String> read() {
         return change(Map.of());
     }
 
     /**
-     * Writes some into the file.
+     * Writes changes to the settings file.
      *
-     * @return all of them, as they hold from the next start on
-     * @throws IllegalArgumentException when they cannot be, with each mistake; nothing is changed
+     * @return all settings as they will apply at the next start
+     * @throws IllegalArgumentException listing every error if the settings are invalid; nothing is
+     *     changed then
      */
     public Map<String, String> change(Map<String, String> changes) {
         try {
@@ -41,7 +45,7 @@ public record LocalSettings(BundleContext context) {
         }
     }
 
-    @SuppressWarnings("unchecked") // as the launcher promises
+    @SuppressWarnings("unchecked") // The launcher registers the service with this type.
     private static Map<String, String> edit(Object editor, Map<String, String> changes) {
         return ((UnaryOperator<Map<String, String>>) editor).apply(changes);
     }

@@ -11,45 +11,48 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Renews, again and again, what this node has copied from the controller. What is copied stays as
- * it is while no voter leads. Any thread.
+ * Periodically refreshes state that this node caches from the controller. The cached state stays
+ * unchanged while the controller has no leader. Thread-safe.
  */
 public final class PeriodicRefresh implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicRefresh.class);
 
-    /** How late a node knows at the latest what was changed at another. */
-    private static final long EVERY_MS = 3_000;
+    /** The refresh interval, which limits how long a change on another node takes to arrive. */
+    private static final long INTERVAL_MS = 3_000;
 
-    private final String what;
+    private final String name;
     private final Runnable refresh;
     private final ScheduledExecutorService thread;
 
     /**
-     * @param what is copied, for the log and the thread's name
-     * @param refresh copies it; {@link ManagementException} when that cannot be done now
+     * Creates the task without starting it.
+     *
+     * @param name the name of the cached state, for the log and the thread's name
+     * @param refresh refreshes the state; throws {@link ManagementException} if that is currently
+     *     impossible
      */
-    public PeriodicRefresh(String what, Runnable refresh) {
-        this.what = what;
+    public PeriodicRefresh(String name, Runnable refresh) {
+        this.name = name;
         this.refresh = refresh;
         thread =
                 Executors.newSingleThreadScheduledExecutor(
-                        task -> Thread.ofPlatform().daemon().name(what).unstarted(task));
+                        task -> Thread.ofPlatform().daemon().name(name).unstarted(task));
     }
 
-    /** From now on, until it is closed. */
+    /** Starts refreshing immediately, and then periodically until {@link #close}. */
     public void start() {
         Future<?> unused =
-                thread.scheduleWithFixedDelay(this::tryNow, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+                thread.scheduleWithFixedDelay(this::tryNow, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Where nothing is lost if it cannot be done now. */
+    /** Refreshes once on the calling thread. A failure is logged and not thrown. */
     public void tryNow() {
         try {
             refresh.run();
         } catch (ManagementException e) {
-            LOG.debug("Failed to refresh {}; using the cached copy: {}", what, e.getMessage());
+            LOG.debug("Failed to refresh {}; using the cached copy: {}", name, e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("Failed to refresh {}", what, e);
+            LOG.error("Failed to refresh {}", name, e);
         }
     }
 

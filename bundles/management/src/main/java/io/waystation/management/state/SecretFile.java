@@ -14,18 +14,21 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 
 /**
- * A secret of this node, by which somebody shows that he can read the files of the node's user: no
- * other can read this one. Any thread.
+ * A secret in a file that only the node's operating-system user can read. Presenting the secret
+ * proves access to that user's files. Thread-safe.
  */
 public final class SecretFile {
 
-    /** Whoever makes the first account must know it; it can be used once. */
+    /** The file with the single-use code that is required to create the first account. */
     public static final String SETUP_CODE = "setup-code";
 
-    /** By which the node's own command line signs in; another one after each start. */
+    /**
+     * The file with the key that the local command line uses to sign in. It is regenerated at each
+     * start.
+     */
     public static final String LOCAL_KEY = "local-key";
 
-    /** Without those that are read as one another; 20 of them are 97 bits. */
+    /** The characters of a secret, without easily confused ones. Twenty of them carry 99 bits. */
     private static final String ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789";
 
     private static final int CHARS = 20;
@@ -33,18 +36,18 @@ public final class SecretFile {
 
     private final Path file;
 
-    public SecretFile(Path dataFolder, String name) {
-        file = dataFolder.resolve(name);
+    public SecretFile(Path dataDirectory, String name) {
+        file = dataDirectory.resolve(name);
     }
 
-    /** Makes the secret unless there is one. */
-    public void make() {
+    /** Generates the secret unless the file already exists. */
+    public void createIfAbsent() {
         if (!Files.exists(file)) {
             write(file, random() + "\n");
         }
     }
 
-    /** Writes, in one step, what only the node's user can read. */
+    /** Atomically writes a file that only the node's operating-system user can read. */
     public static void write(Path file, String text) {
         write(file, text.getBytes(StandardCharsets.UTF_8));
     }
@@ -61,7 +64,7 @@ public final class SecretFile {
         }
     }
 
-    /** Nobody guesses it. */
+    /** Returns a new cryptographically random secret. */
     public static String random() {
         SecureRandom random = new SecureRandom();
         StringBuilder code = new StringBuilder();
@@ -74,10 +77,11 @@ public final class SecretFile {
         return code.toString();
     }
 
-    public boolean isRight(String tried) {
+    public boolean matches(String candidate) {
         try {
-            byte[] right = Files.readString(file).strip().getBytes(StandardCharsets.UTF_8);
-            return MessageDigest.isEqual(right, tried.strip().getBytes(StandardCharsets.UTF_8));
+            byte[] expected = Files.readString(file).strip().getBytes(StandardCharsets.UTF_8);
+            return MessageDigest.isEqual(
+                    expected, candidate.strip().getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchFileException e) {
             return false;
         } catch (IOException e) {
@@ -85,8 +89,8 @@ public final class SecretFile {
         }
     }
 
-    /** Deletes it; false for all but one of those who do. */
-    public boolean take() {
+    /** Deletes the file, and returns whether this call deleted it. */
+    public boolean delete() {
         try {
             return Files.deleteIfExists(file);
         } catch (IOException e) {

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Values by key in a file that only the node's user can read: a line each, a tab between them. The
- * first line holds the checksum of the others. Earlier releases ignore that line and write none.
+ * Stores key-value pairs in a file that only the node's user can read, one tab-separated pair per
+ * line. The first line holds the checksum of the others. Earlier releases ignore that line and
+ * write none.
  */
 public final class ValueFile {
     private static final String CHECKSUM = "#crc32c\t";
@@ -18,9 +19,9 @@ public final class ValueFile {
     private ValueFile() {}
 
     /**
-     * None where there is no file.
+     * Reads the values. The map is empty if there is no file.
      *
-     * @throws IOException also when it is damaged
+     * @throws IOException if the file is unreadable or damaged
      */
     public static Map<String, String> read(Path file) throws IOException {
         Map<String, String> values = new TreeMap<>();
@@ -37,7 +38,7 @@ public final class ValueFile {
         return values;
     }
 
-    /** Returns the text without its checksum. */
+    /** Verifies the checksum line, if there is one, and returns the text without it. */
     private static String verify(String text) throws IOException {
         if (!text.startsWith(CHECKSUM)) {
             return text;
@@ -55,7 +56,7 @@ public final class ValueFile {
         return CHECKSUM + Long.toHexString(checksum.getValue()) + "\n" + content;
     }
 
-    /** Replaces the file in one step. */
+    /** Replaces the file atomically. */
     public static void write(Path file, Map<String, String> values) {
         StringBuilder text = new StringBuilder();
         values.forEach((key, value) -> text.append(key).append('\t').append(value).append('\n'));

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds replacements for the replicas and the vote of a node. Used once; not thread-safe. */
+/**
+ * Finds replacements for a node's replicas and its controller vote. Each instance plans once; not
+ * thread-safe.
+ */
 final class DecommissionPlanner {
     private final ControllerState state;
     private final NodeSelector selector;
@@ -31,6 +34,8 @@ final class DecommissionPlanner {
     private final List<String> obstacles = new ArrayList<>();
 
     /**
+     * Creates a planner.
+     *
      * @param replacement the only node that may take over; empty for any
      */
     DecommissionPlanner(NodeSelector selector, NodeId node, String replacement) {

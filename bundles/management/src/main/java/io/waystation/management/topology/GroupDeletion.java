@@ -104,7 +104,8 @@ record GroupDeletion(
                     "Broker group "
                             + name
                             + " is marked as draining, but has not confirmed it; try again");
-            // Twice: during a count, a consumer can send a message back to a topic already counted.
+            // Count twice, because during one count a consumer can send a message back to a topic
+            // that was already counted.
             for (int pass = 0; pass < 2; pass++) {
                 planned = recount(group);
             }

@@ -16,8 +16,8 @@ import io.waystation.spi.topology.GroupDefinition;
 import java.util.List;
 
 /**
- * Creates, moves and deletes broker groups for one operator. Thread-safe. A change throws INVALID
- * with the obstacles that its preview lists.
+ * Creates, moves and deletes broker groups on behalf of one operator. Thread-safe. A change throws
+ * INVALID with the failed preconditions that its preview lists.
  */
 public final class GroupLifecycle {
     public static final Action CREATE_BROKER_GROUP =

@@ -44,7 +44,8 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                         offset(group, members, port),
                         GroupDefinition.Origin.CREATED,
                         false);
-        // Explicit, because the settings of a cluster that began with one node say 1.
+        // The option is set explicitly, because the node settings of a cluster that started with
+        // one node specify 1.
         String minInSync = Integer.toString(Math.min(DEFAULT_MIN_IN_SYNC, members.size()));
         List<Step> steps = new ArrayList<>(List.of(Kind.CREATE_GROUP.with(name, strategy)));
         if (strategy.equals("sync")) {
@@ -75,7 +76,10 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                 obstacles);
     }
 
-    /** The names of plugins' strategies are case-sensitive. */
+    /**
+     * Normalizes the name of a shipped strategy. The names of other plugins' strategies are
+     * case-sensitive.
+     */
     private static String strategy(String name) {
         if (name.isBlank()) {
             throw new ManagementException(Reason.INVALID, "strategy must not be empty");
@@ -92,7 +96,10 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                 : port - info(members.getFirst()).brokerPort(0);
     }
 
-    /** The topology lacks the ports of other programs, such as another site on the same host. */
+    /**
+     * Returns a free port offset. It probes the members, because the topology does not list the
+     * ports of other programs, such as another site on the same host.
+     */
     private int freeOffset(GroupName group, List<NodeId> members) {
         int first = PortAllocator.allocate(state.topology(), group);
         if (!access.unreachable(members).isEmpty()) {

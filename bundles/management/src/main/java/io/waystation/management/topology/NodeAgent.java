@@ -18,17 +18,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The calls that topology actions make on a particular node. Thread-safe. */
+/** Serves the node calls that topology actions make on a particular node. Thread-safe. */
 public final class NodeAgent {
     static final NodeCall<Probe, Findings> PROBE =
             new NodeCall<>("topology.probe", Probe.class, Findings.class).readOnly();
     static final NodeCall<Profile, Profile> CONFIGURE =
             new NodeCall<>("topology.configure", Profile.class, Profile.class);
 
-    /** Whether a replica could start on a port; the strategy is empty if it need not be checked. */
+    /**
+     * A request to check whether a replica could start on a port. An empty strategy is not checked.
+     */
     public record Probe(int port, String strategy) {}
 
-    /** Why a replica could not start. */
+    /** The reasons why a replica could not start; empty if it could. */
     public record Findings(List<String> problems) {}
 
     /** The zone and roles of a node from its next start on. */
@@ -96,7 +98,8 @@ public final class NodeAgent {
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
-        // It neither replicates nor reports to the controller.
+        // The single strategy is excluded, because it neither replicates nor reports to the
+        // controller.
         names.remove("single");
         return names;
     }

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Shows the topology, and changes and decommissions nodes, for one operator. Thread-safe. A change
- * throws INVALID with the obstacles that its preview lists.
+ * Shows the topology, and changes and decommissions nodes, on behalf of one operator. Thread-safe.
+ * A change throws INVALID with the failed preconditions that its preview lists.
  */
 public final class NodeLifecycle {
     public static final Action CHANGE_NODE =
@@ -127,7 +127,10 @@ public final class NodeLifecycle {
                 .plan(access.reader().read().groups());
     }
 
-    /** A node that was retired before feature level 2 is listed, but has never registered. */
+    /**
+     * Returns the id of a listed node. It does not consult the topology, because a node that was
+     * retired before feature level 2 has never registered there.
+     */
     private NodeId known(String name) {
         if (nodes.list().stream().noneMatch(node -> node.id().equals(name))) {
             throw new ManagementException(Reason.NOT_FOUND, "There is no node " + name);

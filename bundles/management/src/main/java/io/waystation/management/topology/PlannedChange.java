@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 
 /** A controller change together with its preview. */
 record PlannedChange(TopologyChange change, TopologyPlan plan) {
-    /** Adds the controller's own refusal, if any, to the obstacles. */
+    /**
+     * Creates a planned change, adding the controller's own rejection, if any, to the failed
+     * preconditions.
+     */
     static PlannedChange of(
             ControllerState state,
             TopologyChange change,

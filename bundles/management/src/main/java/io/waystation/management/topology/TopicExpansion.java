@@ -49,7 +49,8 @@ final class TopicExpansion {
         }
         boolean usesJms =
                 groups.stream().anyMatch(each -> admin.topicsOf(each).drainStatus().hasJmsData());
-        // A bridge reads its topic in the JMS home only.
+        // Topics linked to JMS are skipped, because a bridge reads its topic in the JMS home group
+        // only.
         List<String> linked =
                 usesJms
                         ? jms.destinations().stream().map(JmsDestination::rocketmqTopic).toList()
@@ -59,7 +60,8 @@ final class TopicExpansion {
             if (places.containsKey(name)) {
                 continue;
             }
-            // More queues would change the queue of each ordering key.
+            // Ordered topics are skipped, because more queues would change the queue of each
+            // ordering key.
             if (topic.ordered()
                     || linked.contains(topic.name())
                     || Set.copyOf(places.values()).size() != 1) {

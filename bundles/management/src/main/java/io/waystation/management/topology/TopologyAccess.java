@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** What the topology actions share. Thread-safe; its methods block. */
+/**
+ * The controller access and lookups that all topology actions share. Thread-safe; its methods
+ * block.
+ */
 public record TopologyAccess(
         ActionContext context, Controller controller, NodeCalls calls, GroupReader reader) {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(45);
@@ -51,7 +54,7 @@ public record TopologyAccess(
         return calls.isReachable(node.value());
     }
 
-    /** Returns an obstacle for each of the nodes that is unreachable. */
+    /** Returns an error message for each of the nodes that is unreachable. */
     List<String> unreachable(Collection<NodeId> nodes) {
         return nodes.stream()
                 .filter(node -> !isReachable(node))

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a topology change would do, or has done. Immutable.
+ * The steps of a topology change, as previewed or as performed. Immutable.
  *
- * @param obstacles why it is refused; empty if it is possible
+ * @param obstacles the failed preconditions; empty if the change is possible
  */
 public record TopologyPlan(List<Step> steps, List<String> obstacles) {
     /** The kinds of step. The names are part of the API and key the console's translations. */
@@ -65,7 +65,7 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
         obstacles = List.copyOf(obstacles);
     }
 
-    /** Returns this plan, or throws INVALID with its obstacles. */
+    /** Returns this plan, or throws INVALID with its failed preconditions. */
     public TopologyPlan checked() {
         if (!obstacles.isEmpty()) {
             throw new ManagementException(Reason.INVALID, String.join("; ", obstacles));

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The topology for operators. Immutable.
+ * The cluster's topology as displayed to operators. Immutable.
  *
  * @param nameServers the addresses with which to configure clients
  */
@@ -26,7 +26,7 @@ public record TopologyReport(
     public static final TopologyReport NONE =
             new TopologyReport(0, List.of(), List.of(), List.of(), List.of());
 
-    /** A node; {@code leaving} while it is being decommissioned. */
+    /** A node of the topology. {@code leaving} is true while it is being decommissioned. */
     public record NodeEntry(
             String id,
             String zone,
@@ -37,9 +37,10 @@ public record TopologyReport(
             boolean leaving) {}
 
     /**
-     * A broker group; {@code draining} while it is being deleted.
+     * A broker group of the topology.
      *
      * @param ports the distinct listening ports of its members
+     * @param draining whether the group is being deleted
      */
     public record GroupEntry(
             String name,

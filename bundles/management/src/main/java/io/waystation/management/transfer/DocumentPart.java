@@ -11,9 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Some keys of the configuration document. Thread-safe; blocks. */
+/**
+ * A view of the configuration document that is restricted to the keys matching a predicate.
+ * Thread-safe; blocks.
+ */
 record DocumentPart(Controller controller, Predicate<String> keys) {
-    /** Returns the values; nothing on a standalone node, which has no document. */
+    /** Returns the values, or empty on a standalone node, which has no document. */
     Optional<Map<String, String>> read() {
         return controller.view().map(view -> select(view.state().configuration().values()));
     }
@@ -24,10 +27,10 @@ record DocumentPart(Controller controller, Predicate<String> keys) {
      * @throws ManagementException INVALID if the cluster rejects one, FAILED if it should be
      *     retried
      */
-    void replace(Map<String, String> wanted, String author) {
+    void replace(Map<String, String> desired, String author) {
         Configuration current = controller.document(ConfigurationDocument::read);
         Map<String, Optional<String>> changes = new TreeMap<>();
-        Configuration.difference(select(current.values()), select(wanted))
+        Configuration.difference(select(current.values()), select(desired))
                 .forEach((key, change) -> changes.put(key, Optional.ofNullable(change.after())));
         if (!changes.isEmpty()
                 && controller.document(

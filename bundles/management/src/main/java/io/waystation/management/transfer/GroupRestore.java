@@ -37,7 +37,8 @@ record GroupRestore(Controller controller) {
     }
 
     /**
-     * Creates the groups of a file and deletes it. Idempotent; returns false if it is too early.
+     * Creates the groups listed in a file and then deletes the file. Idempotent. Returns false if
+     * the topology is not ready for them yet.
      */
     boolean createPending(Path file) throws IOException {
         if (Files.notExists(file)) {
@@ -45,7 +46,7 @@ record GroupRestore(Controller controller) {
         }
         for (RestoredGroup group : RestoredGroup.read(file)) {
             Topology topology = controller.view().map(view -> view.state().topology()).orElse(null);
-            // The configured groups come first: one of them is the JMS home.
+            // Wait until the configured groups exist, because one of them must become the JMS home.
             if (topology == null
                     || topology.jmsHome() == null
                     || !topology.nodes().keySet().containsAll(group.members())) {

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The version of a section at this site, stored in the shared key-values.
+ * The version of a settings section at this site, kept in the shared key-value store.
  *
- * @param digest of the values in that version, to detect local changes
+ * @param digest the hash of the values in that version, which detects local changes
  */
 record SectionStamp(long version, String digest) {
     private static final String KEY = "dr-version.";

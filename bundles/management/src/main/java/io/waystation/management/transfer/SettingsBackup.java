@@ -36,8 +36,8 @@ public final class SettingsBackup {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
 
     /**
-     * These keys hold the id of the cluster that has imported a part: every restored node offers
-     * it.
+     * The keys that record which cluster has imported a part of the backup. They prevent a second
+     * import, because every restored node has the same files.
      */
     private static final String VALUES_IMPORTED = "restored.values";
 
@@ -55,8 +55,8 @@ public final class SettingsBackup {
     /**
      * Creates the service.
      *
-     * @param controller empty on a standalone node
-     * @param passphraseFile relative to the node's home; may be empty
+     * @param controller the cluster's controller; empty on a standalone node
+     * @param passphraseFile the passphrase file, relative to the node's home; may be empty
      */
     public SettingsBackup(
             KeyValueCache store,
@@ -72,7 +72,10 @@ public final class SettingsBackup {
         this.passphraseFile = passphraseFile;
     }
 
-    /** A restored cluster may have other nodes. */
+    /**
+     * Returns whether a key is independent of node names, because a restored cluster may have
+     * different nodes.
+     */
     private static boolean isPortable(String key) {
         return !key.startsWith("node.")
                 && !key.equals(Configuration.VOTERS)
@@ -94,7 +97,7 @@ public final class SettingsBackup {
             Source source = source();
             Map<String, String> values = new TreeMap<>();
             for (SettingsSection section : SettingsSection.values()) {
-                values.putAll(section.select(store.now().values()));
+                values.putAll(section.select(store.current().values()));
             }
             Map<String, String> configuration =
                     source.state().map(SettingsBackup::configuration).orElse(Map.of());
@@ -190,7 +193,7 @@ public final class SettingsBackup {
             return false;
         }
         store.refreshIfPossible();
-        String importer = store.now().values().get(DOCUMENT_IMPORTED);
+        String importer = store.current().values().get(DOCUMENT_IMPORTED);
         if (cluster.isPresent() && cluster.get().toString().equals(importer)) {
             DurableFiles.delete(file);
             damage.raise(file, "was damaged. Another node has imported its copy: nothing is lost");
@@ -213,7 +216,10 @@ public final class SettingsBackup {
         }
     }
 
-    /** Returns true on the call after the import, when the brokers have the restored retention. */
+    /**
+     * Imports the settings once per cluster. Returns true only on the call after the import, by
+     * which time the brokers have the restored retention options.
+     */
     private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
         store.change(
                 shared -> {
@@ -223,7 +229,7 @@ public final class SettingsBackup {
                             ? Map.of()
                             : changes;
                 });
-        if (cluster.equals(store.now().values().get(DOCUMENT_IMPORTED))) {
+        if (cluster.equals(store.current().values().get(DOCUMENT_IMPORTED))) {
             return true;
         }
         Map<String, String> merged = new TreeMap<>(part.read().orElse(Map.of()));

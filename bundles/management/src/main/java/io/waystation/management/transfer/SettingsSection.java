@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The parts of the shared key-values that are backed up and that follow a DR link. The names are
- * part of the link's protocol.
+ * The sections of the shared key-value store that are backed up and replicated over a DR link. The
+ * names are part of the link's protocol.
  */
 enum SettingsSection {
     ACCOUNTS("account\\..*|token\\..*"),
@@ -34,10 +34,12 @@ enum SettingsSection {
         return selected;
     }
 
-    /** Returns the changes that give this section the wanted values; an empty value deletes. */
-    Map<String, String> changes(Map<String, String> current, Map<String, String> wanted) {
+    /**
+     * Returns the changes that give this section the desired values. An empty value deletes a key.
+     */
+    Map<String, String> changes(Map<String, String> current, Map<String, String> desired) {
         Map<String, String> changes = new TreeMap<>();
-        Configuration.difference(select(current), select(wanted))
+        Configuration.difference(select(current), select(desired))
                 .forEach(
                         (key, change) ->
                                 changes.put(key, Objects.requireNonNullElse(change.after(), "")));

@@ -41,8 +41,8 @@ public final class SiteSettings implements SharedSettings {
     /**
      * Creates the service.
      *
-     * @param controller empty on a standalone node
-     * @param isLinked whether the link mirrors the group with a name
+     * @param controller the cluster's controller; empty on a standalone node
+     * @param isLinked tests whether the link mirrors the named group
      */
     public SiteSettings(
             KeyValueCache store,
@@ -66,7 +66,7 @@ public final class SiteSettings implements SharedSettings {
     public List<SharedSettings.Section> export() {
         try {
             store.refresh();
-            KeyValues shared = store.now();
+            KeyValues shared = store.current();
             List<SharedSettings.Section> sections = new ArrayList<>();
             for (SettingsSection section : SettingsSection.values()) {
                 sections.add(section(shared, section.name(), section.select(shared.values())));
@@ -105,7 +105,9 @@ public final class SiteSettings implements SharedSettings {
         }
     }
 
-    /** A section that the other site did not send has version -1. */
+    /**
+     * Returns the named section, or an empty one with version -1 if the other site did not send it.
+     */
     private static SharedSettings.Section find(List<SharedSettings.Section> sections, String name) {
         return sections.stream()
                 .filter(section -> section.name().equals(name))
@@ -145,7 +147,7 @@ public final class SiteSettings implements SharedSettings {
             Map<String, String> values,
             SharedSettings.Section remote,
             boolean isPrimary) {
-        SectionStamp stored = SectionStamp.read(store.now(), DOCUMENT);
+        SectionStamp stored = SectionStamp.read(store.current(), DOCUMENT);
         SectionStamp own =
                 stored.advance(values, isPrimary && remote.version() == 0, clock.millis());
         if (remote.version() > own.version()) {

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 /**
  * The preview and the progress of a rolling upgrade.
  *
- * @param pending the nodes that have to restart, in their order
- * @param interrupting the pending nodes without which the service is interrupted
- * @param problems why the cluster is not fit for a restart now; empty if it is
+ * @param pending the nodes that have to restart, in restart order
+ * @param interrupting the pending nodes whose restart interrupts the service
+ * @param problems the reasons why the cluster is not ready for a restart; empty if it is ready
  */
 public record RollingPlan(
         List<NodeRelease> nodes,
@@ -25,6 +25,8 @@ public record RollingPlan(
         List<String> problems,
         Progress progress) {
     /**
+     * Plans a rolling upgrade from the nodes' current releases.
+     *
      * @param self the coordinating node, which restarts last
      * @param all whether to restart nodes that already run their installed release
      */
@@ -50,15 +52,15 @@ public record RollingPlan(
     }
 
     private static List<String> differences(List<NodeRelease> nodes) {
-        List<String> silent =
+        List<String> unreachable =
                 nodes.stream()
                         .filter(node -> node.running().isEmpty())
                         .map(NodeRelease::node)
                         .toList();
-        if (!silent.isEmpty()) {
+        if (!unreachable.isEmpty()) {
             return List.of(
                     "The nodes "
-                            + silent
+                            + unreachable
                             + " do not report their release. Upgrade nodes of the first release by"
                             + " hand.");
         }
@@ -81,7 +83,10 @@ public record RollingPlan(
         return List.of();
     }
 
-    /** A running upgrade takes precedence over the latest finished one. */
+    /**
+     * Returns the progress of a running upgrade if there is one, or else that of the latest
+     * finished one.
+     */
     private static Progress progress(List<NodeRelease> nodes) {
         return nodes.stream()
                 .map(NodeRelease::progress)

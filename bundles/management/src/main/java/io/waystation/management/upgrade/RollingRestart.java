@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * repeated run continues with the nodes that still run the old release.
  *
  * @param observer returns the current state, or throws a {@link ManagementException}
- * @param restart tells a node to restart
+ * @param restart requests a node's restart
  * @param report receives a description of each step
  */
 record RollingRestart(
@@ -21,11 +21,17 @@ record RollingRestart(
         Consumer<String> report,
         Duration pollInterval,
         Duration timeout) {
-    /** Consecutive healthy observations; a single one may predate a replica's registration. */
+    /**
+     * The number of consecutive healthy polls required, because a single one may predate a
+     * replica's registration.
+     */
     private static final int HEALTHY_POLLS = 4;
 
     /**
-     * @throws ManagementException FAILED at the first node after which the cluster is not healthy
+     * Restarts the plan's pending nodes in order.
+     *
+     * @throws ManagementException FAILED at the first node after whose restart the cluster does not
+     *     recover
      */
     void run(RollingPlan plan) throws InterruptedException {
         RollingPlan current = plan;

@@ -36,6 +36,8 @@ public final class RollingUpgrades {
     }
 
     /**
+     * Returns the preview or the progress of a rolling upgrade.
+     *
      * @param all whether to include nodes that already run their installed release
      */
     @Endpoint(

@@ -19,7 +19,7 @@ public record Upgrade(
         List<Member> nodes,
         List<String> blockers) {
 
-    /** The levels of one node; both are 0 if it is unreachable. */
+    /** The feature levels of one node. Both are 0 if it is unreachable. */
     public record Member(
             String node,
             boolean reachable,

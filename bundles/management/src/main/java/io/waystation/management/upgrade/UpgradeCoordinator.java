@@ -45,7 +45,10 @@ public final class UpgradeCoordinator implements AutoCloseable {
             new NodeCall<>("node.release", Query.class, NodeRelease.class, Duration.ofSeconds(5))
                     .readOnly();
 
-    /** Set by {@code bin/waystation}: the tree from which the node restarts. */
+    /**
+     * The system property, set by {@code bin/waystation}, that names the installation from which
+     * the node restarts.
+     */
     private static final String CURRENT_TREE = "waystation.current";
 
     private static final String RUNNING_TREE = "waystation.install";
@@ -82,7 +85,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
         Query query = new Query(layout.groups().stream().map(GroupLayout::name).toList());
         return RollingPlan.of(
                 layout,
-                layout.nodes().stream().map(node -> ask(node.id(), query)).toList(),
+                layout.nodes().stream().map(node -> queryRelease(node.id(), query)).toList(),
                 self.id().value(),
                 all);
     }
@@ -97,7 +100,8 @@ public final class UpgradeCoordinator implements AutoCloseable {
         if (progress.phase() == Phase.RUNNING) {
             throw alreadyRunning(self.id().value());
         }
-        // Set before the others are asked, so that of two simultaneous starts one sees the other.
+        // Set the phase before querying the other nodes, so that of two simultaneous starts one
+        // sees the other.
         Progress before = progress;
         progress = Progress.now(Phase.RUNNING, "Checking the cluster");
         try {
@@ -148,7 +152,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
             restart.run(plan);
             report(Phase.IDLE, "All nodes run their installed release");
         } catch (InterruptedException stopping) {
-            // Expected: this node restarts last.
+            // The interrupt is expected, because this node restarts itself last.
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             report(Phase.FAILED, String.valueOf(e.getMessage()));
@@ -164,7 +168,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
         }
     }
 
-    private NodeRelease ask(String node, Query query) {
+    private NodeRelease queryRelease(String node, Query query) {
         try {
             return calls.call(node, RELEASE, query);
         } catch (ManagementException noResponse) {
@@ -185,7 +189,7 @@ public final class UpgradeCoordinator implements AutoCloseable {
     private String version(String treeProperty) {
         Path file = Path.of(System.getProperty(treeProperty, ""), "VERSION");
         try {
-            // Only packaged trees have the file.
+            // Only packaged installations have a VERSION file.
             return Files.exists(file) ? Files.readString(file).strip() : self.version();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -74,8 +74,8 @@ final class SecurityDurabilityTest {
         void assertRestricted() {
             assertTrue(access.rules().isOn(), "access control is on");
             assertEquals(Set.of("shop", StoredClientUsers.NODE), access.rules().users().keySet());
-            assertTrue(StoredClientUsers.isOn(store.now().values()));
-            assertFalse(store.now().values().containsKey(TOKEN), "the token is back");
+            assertTrue(StoredClientUsers.isOn(store.current().values()));
+            assertFalse(store.current().values().containsKey(TOKEN), "the token is back");
             assertEquals(Optional.empty(), access.lockout());
         }
 
@@ -126,8 +126,8 @@ final class SecurityDurabilityTest {
     @Test
     void theCopyOfAClusterNodeSurvivesAPowerFailure() throws IOException {
         KeyValues revoked = new KeyValues(99, Map.of("account.ada", "new"), List.of());
-        KeyValueCache.Original controller =
-                new KeyValueCache.Original() {
+        KeyValueCache.Source controller =
+                new KeyValueCache.Source() {
                     @Override
                     public KeyValues read() {
                         return revoked;
@@ -146,7 +146,7 @@ final class SecurityDurabilityTest {
         }
 
         try (H2Database database = open(image)) {
-            assertEquals(revoked, new KeyValueCache(database, Optional.of(controller)).now());
+            assertEquals(revoked, new KeyValueCache(database, Optional.of(controller)).current());
         }
     }
 
@@ -174,7 +174,7 @@ final class SecurityDurabilityTest {
         early.close();
         try (Node node = new Node(home)) {
             node.assertRestricted();
-            assertEquals(before.values(), node.store.now().values());
+            assertEquals(before.values(), node.store.current().values());
             // Earlier releases wrote no key-values file, so its absence is not damage.
             boolean isReported =
                     file.equals(DATABASE) || (file.equals(KEY_VALUES) && !damage.equals("delete"));
@@ -192,7 +192,7 @@ final class SecurityDurabilityTest {
 
         try (Node node = new Node(home)) {
             node.assertRestricted();
-            assertFalse(node.store.now().values().containsKey("account.ada"));
+            assertFalse(node.store.current().values().containsKey("account.ada"));
             assertEquals(
                     List.of("FILE_DAMAGED", "FILE_DAMAGED"),
                     node.database.alarms().alarms().stream().map(ReplicaAlarm::kind).toList());
@@ -257,14 +257,14 @@ final class SecurityDurabilityTest {
 
         try (Node node = new Node(home)) {
             assertFalse(node.access.rules().isOn());
-            assertFalse(StoredClientUsers.isOn(node.store.now().values()));
+            assertFalse(StoredClientUsers.isOn(node.store.current().values()));
         }
     }
 
     private KeyValues restrictAccess() {
         try (Node node = new Node(home)) {
             node.restrictAccess();
-            return node.store.now();
+            return node.store.current();
         }
     }
 

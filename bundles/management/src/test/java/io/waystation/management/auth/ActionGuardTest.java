@@ -100,17 +100,17 @@ final class ActionGuardTest {
     @Test
     void localKeyIsReadableOnlyByOwner() throws Exception {
         SecretFile key = new SecretFile(directory, SecretFile.LOCAL_KEY);
-        assertFalse(key.isRight(""), "there is none yet");
-        key.make();
+        assertFalse(key.matches(""), "there is none yet");
+        key.createIfAbsent();
         Path file = directory.resolve(SecretFile.LOCAL_KEY);
         assertEquals(
                 "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         String first = Files.readString(file);
-        assertTrue(key.isRight(first));
-        assertFalse(key.isRight(""));
-        assertTrue(key.take());
-        assertFalse(key.isRight(first));
-        key.make();
+        assertTrue(key.matches(first));
+        assertFalse(key.matches(""));
+        assertTrue(key.delete());
+        assertFalse(key.matches(first));
+        key.createIfAbsent();
         assertNotEquals(first, Files.readString(file));
     }
 }

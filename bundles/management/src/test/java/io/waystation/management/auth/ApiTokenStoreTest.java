@@ -32,7 +32,7 @@ class ApiTokenStoreTest {
             assertEquals(Optional.of(TOKEN), tokens.find(secret));
             assertFalse(
                     tokens.store()
-                            .now()
+                            .current()
                             .values()
                             .toString()
                             .contains(secret.substring(ApiToken.PREFIX.length())));

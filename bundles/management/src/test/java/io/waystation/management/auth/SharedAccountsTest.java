@@ -40,7 +40,7 @@ final class SharedAccountsTest {
     private Accounts secondAccounts;
 
     /** A fake controller that applies commands in order, and fails while it has no leader. */
-    private static final class Voters implements KeyValueCache.Original {
+    private static final class Voters implements KeyValueCache.Source {
         private ControllerState state = ControllerState.EMPTY;
         private boolean hasLeader = true;
         private long request;
@@ -71,7 +71,7 @@ final class SharedAccountsTest {
         secondAccounts = accounts(second, Optional.of(voters));
     }
 
-    private static Accounts accounts(H2Database database, Optional<KeyValueCache.Original> voters) {
+    private static Accounts accounts(H2Database database, Optional<KeyValueCache.Source> voters) {
         return new Accounts(
                 new KeyValueCache(database, voters), new Passwords(10), InstantSource.system());
     }

@@ -41,16 +41,17 @@ final class LastBackupsTest {
     void alarmClearsOnlyAfterRecentSuccessfulBackup(@TempDir Path directory) {
         try (H2Database database = ConsoleSynchronizer.openDatabase(directory.resolve("new"))) {
             KeyValueCache shared = new KeyValueCache(database, Optional.empty());
-            assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(100)));
+            assertEquals(Map.of(), LastBackups.find(shared.current(), GROUPS, hours(100)));
             shared.change(seen -> Map.of(Setting.BACKUP_HOURS.key(), "24"));
-            assertEquals(Map.of(OLD, 0L), LastBackups.find(shared.now(), GROUPS, hours(100)));
+            assertEquals(Map.of(OLD, 0L), LastBackups.find(shared.current(), GROUPS, hours(100)));
             LastBackups.recordResult(shared, "g1", true, hours(100));
-            assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(123)));
-            assertEquals(Map.of(OLD, 25L), LastBackups.find(shared.now(), GROUPS, hours(125)));
+            assertEquals(Map.of(), LastBackups.find(shared.current(), GROUPS, hours(123)));
+            assertEquals(Map.of(OLD, 25L), LastBackups.find(shared.current(), GROUPS, hours(125)));
             LastBackups.recordResult(shared, "g1", false, hours(110));
-            assertEquals(Map.of(FAILED, 0L), LastBackups.find(shared.now(), GROUPS, hours(111)));
+            assertEquals(
+                    Map.of(FAILED, 0L), LastBackups.find(shared.current(), GROUPS, hours(111)));
             LastBackups.recordResult(shared, "g1", true, hours(112));
-            assertEquals(Map.of(), LastBackups.find(shared.now(), GROUPS, hours(113)));
+            assertEquals(Map.of(), LastBackups.find(shared.current(), GROUPS, hours(113)));
         }
     }
 

@@ -32,12 +32,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 
-/** Panels in a container, as plugins register them. */
+/** Tests reading the panels that plugins register in an OSGi container. */
 final class PluginPanelsTest {
     private static final List<PanelPart> FINE = List.of(new Paragraph("fine"));
 
-    /** For a machine that is busy. */
-    private static final long PATIENCE_MS = 60_000;
+    /** A timeout that is long enough for a heavily loaded machine. */
+    private static final long TIMEOUT_MS = 60_000;
 
     private Framework container;
     private PluginPanels panels;
@@ -57,7 +57,7 @@ final class PluginPanelsTest {
                         .orElseThrow()
                         .newFramework(Map.of(Constants.FRAMEWORK_STORAGE, storage.toString()));
         container.start();
-        panels = new PluginPanels(container.getBundleContext(), PATIENCE_MS);
+        panels = new PluginPanels(container.getBundleContext(), TIMEOUT_MS);
     }
 
     @AfterEach
@@ -79,7 +79,7 @@ final class PluginPanelsTest {
     }
 
     @Test
-    void showsWhatIsRegisteredAndNamesWhatThrows() {
+    void listsRegisteredPanelsAndReportsFailures() {
         ServiceRegistration<?> broken =
                 register(
                         "broken",
@@ -99,7 +99,7 @@ final class PluginPanelsTest {
     }
 
     @Test
-    void cutsWhatIsTooLong() {
+    void truncatesOversizedPanels() {
         List<String> row = List.of("a", "");
         PanelPart table =
                 new PanelPart.Table(
@@ -126,26 +126,26 @@ final class PluginPanelsTest {
     }
 
     @Test
-    void doesNotWaitForASlowOneAndAsksItAgainOnlyWhenItIsBack() throws Exception {
-        PluginPanels impatient = new PluginPanels(container.getBundleContext(), 10);
-        Semaphore goOn = new Semaphore(0);
-        BlockingQueue<Thread> asked = new LinkedBlockingQueue<>();
+    void timesOutSlowPanelAndPollsItAgainOnlyAfterItReturns() throws Exception {
+        PluginPanels shortTimeout = new PluginPanels(container.getBundleContext(), 10);
+        Semaphore proceed = new Semaphore(0);
+        BlockingQueue<Thread> callers = new LinkedBlockingQueue<>();
         register(
                 "slow",
                 () -> {
-                    asked.add(Thread.currentThread());
-                    goOn.acquire();
+                    callers.add(Thread.currentThread());
+                    proceed.acquire();
                     return FINE;
                 });
-        assertEquals("no response within 10 ms", impatient.read().getFirst().problem());
-        Thread first = asked.take();
-        assertEquals("no response within 10 ms", impatient.read().getFirst().problem());
+        assertEquals("no response within 10 ms", shortTimeout.read().getFirst().problem());
+        Thread first = callers.take();
+        assertEquals("no response within 10 ms", shortTimeout.read().getFirst().problem());
 
-        goOn.release();
+        proceed.release();
         assertTrue(first.join(Duration.ofMinutes(1)));
-        assertTrue(asked.isEmpty(), "asked once");
-        goOn.release();
-        PluginPanel unused = impatient.read().getFirst();
-        assertNotEquals(first, asked.take(), "asked again");
+        assertTrue(callers.isEmpty(), "polled once");
+        proceed.release();
+        PluginPanel unused = shortTimeout.read().getFirst();
+        assertNotEquals(first, callers.take(), "polled again");
     }
 }

@@ -13,45 +13,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Going through a tail some messages at a time. */
+/** Tests paging through a quarantined tail. */
 final class QuarantineScanTest {
     private static final KeptMessage MESSAGE =
             new KeptMessage(Kind.SENT, Term.of(0, 0, 1), ByteBuffer.allocate(0));
 
-    /** The numbers of each walk. */
-    private static List<List<Long>> walks(int messages, int atOnce) {
-        List<List<Long>> walks = new ArrayList<>();
+    /** Scans a tail page by page, and returns the message numbers of each page. */
+    private static List<List<Long>> pages(int messages, int pageSize) {
+        List<List<Long>> pages = new ArrayList<>();
         long from = 0;
         while (from >= 0) {
-            List<Long> taken = new ArrayList<>();
-            QuarantineScan walk =
+            List<Long> page = new ArrayList<>();
+            QuarantineScan scan =
                     new QuarantineScan(from) {
                         @Override
-                        boolean isEnough() {
-                            return taken.size() >= atOnce;
+                        boolean isPageFull() {
+                            return page.size() >= pageSize;
                         }
 
                         @Override
-                        void take(long number, KeptMessage message) {
-                            taken.add(number);
+                        void process(long number, KeptMessage message) {
+                            page.add(number);
                         }
                     };
-            boolean unused = LongStream.range(from, messages).allMatch(i -> walk.test(MESSAGE));
-            walks.add(taken);
-            from = walk.next();
+            boolean unused = LongStream.range(from, messages).allMatch(i -> scan.test(MESSAGE));
+            pages.add(page);
+            from = scan.next();
         }
-        return walks;
+        return pages;
     }
 
     @Test
-    void takesEachMessageOnce() {
-        assertEquals(List.of(List.of(0L, 1L), List.of(2L, 3L), List.of(4L)), walks(5, 2));
-        assertEquals(List.of(List.of(0L, 1L), List.of(2L, 3L)), walks(4, 2));
-        assertEquals(List.of(List.of()), walks(0, 2));
+    void visitsEachMessageOnce() {
+        assertEquals(List.of(List.of(0L, 1L), List.of(2L, 3L), List.of(4L)), pages(5, 2));
+        assertEquals(List.of(List.of(0L, 1L), List.of(2L, 3L)), pages(4, 2));
+        assertEquals(List.of(List.of()), pages(0, 2));
     }
 
     @Test
-    void getsOnWhereOneMessageIsTooMuch() {
-        assertEquals(List.of(List.of(0L), List.of(1L)), walks(2, 0));
+    void advancesEvenIfOneMessageExceedsThePage() {
+        assertEquals(List.of(List.of(0L), List.of(1L)), pages(2, 0));
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 final class RepublishedTest {
 
     @Test
-    void addsUpWhatWentTheSameWay() {
+    void sumsCountsByTopicAndResult() {
         Republished first =
                 new Republished(
                         500,

@@ -71,7 +71,7 @@ final class RepairLoopTest {
         return assertThrows(ManagementException.class, () -> run(timeoutNs, results));
     }
 
-    /** The last result repeats. */
+    /** Runs the loop against a sequence of results, repeating the last one. */
     private static RepairPlan run(long timeoutNs, List<Supplier<RepairPlan>> results) {
         Deque<Supplier<RepairPlan>> next = new ArrayDeque<>(results);
         return RepairLoop.run(

@@ -25,7 +25,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Layouts are written as one zone letter per node; {@code w} is a witness. */
+/**
+ * Tests the resilience check and the repair planner. Layouts are written as one zone letter per
+ * node; {@code w} is a witness.
+ */
 class ResilienceCheckTest {
     private static ClusterLayout layout(
             String zones, String voters, String members, String... options) {

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/** Calls between two nodes over a real connection. */
+/** Tests calls between two nodes over a real connection. */
 @Timeout(60)
 final class NodeCallsTest {
     record Text(String value) {}

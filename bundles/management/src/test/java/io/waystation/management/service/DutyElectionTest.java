@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class DutyElectionTest {
     @ParameterizedTest
     @CsvSource({"true,true,true", "false,false,true", "true,false,true", "false,true,false"})
-    void aConsoleComesFirstAndThenTheName(
+    void prefersConsoleNodeThenLowestName(
             boolean firstHasConsole, boolean secondHasConsole, boolean firstWins) {
         try (TcpTransport second = transport("n2", 1);
                 TcpTransport first = transport("n1", second.port());

@@ -18,22 +18,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** When masters are spread by themselves: five minutes after the last change, unless set. */
+/**
+ * Tests when masters are rebalanced automatically: by default five minutes after the last change.
+ */
 final class MasterRebalancerTest {
-    private static final List<BrokerGroup> SPREAD = groups("n2", "n1", "n2");
+    private static final List<BrokerGroup> BALANCED = groups("n2", "n1", "n2");
     private static final List<BrokerGroup> CROWDED = groups("n1", "n1", "n2");
 
     private H2Database database;
     private KeyValueCache settings;
     private MasterRebalancer masters;
     private int count;
-    private boolean isDoer = true;
+    private boolean isOnDuty = true;
 
     @BeforeEach
-    void open(@TempDir Path folder) {
-        database = ConsoleSynchronizer.openDatabase(folder.resolve("new"));
+    void open(@TempDir Path directory) {
+        database = ConsoleSynchronizer.openDatabase(directory.resolve("new"));
         settings = new KeyValueCache(database, Optional.empty());
-        masters = new MasterRebalancer(settings, () -> isDoer, () -> count++, Runnable::run);
+        masters = new MasterRebalancer(settings, () -> isOnDuty, () -> count++, Runnable::run);
     }
 
     @AfterEach
@@ -41,51 +43,51 @@ final class MasterRebalancerTest {
         database.close();
     }
 
-    /** Two groups; n1 is master of the first. */
+    /** Returns two groups, the first with master n1 and the second with the given master. */
     private static List<BrokerGroup> groups(String second, String... inSync) {
         return List.of(
                 MasterBalanceTest.group("g1", "n1", inSync),
                 MasterBalanceTest.group("g2", second, inSync));
     }
 
-    private int spreadAt(int second, List<BrokerGroup> groups) {
-        masters.look(second * 1_000L, groups);
+    private int rebalancesAt(int second, List<BrokerGroup> groups) {
+        masters.poll(second * 1_000L, groups);
         return count;
     }
 
     @Test
-    void whenNothingHasChangedForAWhile() {
-        assertEquals(0, spreadAt(0, CROWDED));
-        assertEquals(0, spreadAt(299, CROWDED));
-        assertEquals(1, spreadAt(300, CROWDED));
-        assertEquals(1, spreadAt(599, CROWDED));
-        assertEquals(2, spreadAt(600, CROWDED));
+    void rebalancesAfterQuietPeriod() {
+        assertEquals(0, rebalancesAt(0, CROWDED));
+        assertEquals(0, rebalancesAt(299, CROWDED));
+        assertEquals(1, rebalancesAt(300, CROWDED));
+        assertEquals(1, rebalancesAt(599, CROWDED));
+        assertEquals(2, rebalancesAt(600, CROWDED));
     }
 
     @Test
-    void aReplicaThatComesBackBeginsTheWhileAnew() {
-        assertEquals(0, spreadAt(0, groups("n1", "n1")));
-        assertEquals(0, spreadAt(200, CROWDED));
-        assertEquals(0, spreadAt(499, CROWDED));
-        assertEquals(1, spreadAt(500, CROWDED));
+    void inSyncChangeRestartsQuietPeriod() {
+        assertEquals(0, rebalancesAt(0, groups("n1", "n1")));
+        assertEquals(0, rebalancesAt(200, CROWDED));
+        assertEquals(0, rebalancesAt(499, CROWDED));
+        assertEquals(1, rebalancesAt(500, CROWDED));
     }
 
     @Test
-    void notWhenTheyAreSpreadOrAnotherNodeDoes() {
-        assertEquals(0, spreadAt(0, SPREAD));
-        assertEquals(0, spreadAt(1_000, SPREAD));
-        isDoer = false;
-        assertEquals(0, spreadAt(1_001, CROWDED));
-        assertEquals(0, spreadAt(2_000, CROWDED));
+    void skipsWhenBalancedOrAnotherNodeIsOnDuty() {
+        assertEquals(0, rebalancesAt(0, BALANCED));
+        assertEquals(0, rebalancesAt(1_000, BALANCED));
+        isOnDuty = false;
+        assertEquals(0, rebalancesAt(1_001, CROWDED));
+        assertEquals(0, rebalancesAt(2_000, CROWDED));
     }
 
     @Test
-    void asItIsSet() {
+    void followsConfiguredQuietPeriod() {
         settings.change(seen -> Map.of(Setting.SPREAD_SECONDS.key(), "0"));
-        assertEquals(0, spreadAt(0, CROWDED));
-        assertEquals(0, spreadAt(1_000, CROWDED));
+        assertEquals(0, rebalancesAt(0, CROWDED));
+        assertEquals(0, rebalancesAt(1_000, CROWDED));
         settings.change(seen -> Map.of(Setting.SPREAD_SECONDS.key(), "2000"));
-        assertEquals(0, spreadAt(1_999, CROWDED));
-        assertEquals(1, spreadAt(2_000, CROWDED));
+        assertEquals(0, rebalancesAt(1_999, CROWDED));
+        assertEquals(1, rebalancesAt(2_000, CROWDED));
     }
 }

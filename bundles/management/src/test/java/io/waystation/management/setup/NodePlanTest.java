@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Which settings make a node what an operator wants it to be. */
+/** Tests the setting changes that the setup wizard computes. */
 final class NodePlanTest {
     private static final Map<String, String> FIRST =
             Map.ofEntries(
@@ -32,24 +32,24 @@ final class NodePlanTest {
         return new NodeChoice(name, "default", address, strategy, joins);
     }
 
-    private static Map<String, String> changes(Map<String, String> now, NodeChoice wanted) {
-        return new NodePlan(now).changes(wanted, () -> "a secret");
+    private static Map<String, String> changes(Map<String, String> now, NodeChoice desired) {
+        return new NodePlan(now).changes(desired, () -> "a secret");
     }
 
-    private static Map<String, String> after(Map<String, String> now, NodeChoice wanted) {
+    private static Map<String, String> after(Map<String, String> now, NodeChoice desired) {
         Map<String, String> after = new TreeMap<>(now);
-        after.putAll(changes(now, wanted));
+        after.putAll(changes(now, desired));
         return after;
     }
 
     @Test
-    void nothingChangesWhereEverythingIsToStay() {
+    void currentChoiceChangesNothing() {
         NodePlan plan = new NodePlan(FIRST);
         assertEquals(Map.of(), changes(FIRST, plan.choice()));
     }
 
     @Test
-    void aClusterBeginsWithOneNodeAndKeepsItsGroup() {
+    void newClusterStartsWithOneNodeAndKeepsItsGroup() {
         assertEquals(
                 Map.ofEntries(
                         Map.entry("node.id", "n1"),
@@ -66,11 +66,11 @@ final class NodePlanTest {
     }
 
     @Test
-    void whoIsInvitedTakesOverWhatTheClusterShares() {
-        Map<String, String> there = after(FIRST, choice("n1", "host1", "sync", ""));
+    void joiningNodeAdoptsSharedClusterSettings() {
+        Map<String, String> existing = after(FIRST, choice("n1", "host1", "sync", ""));
         String invitation =
-                new NodePlan(there)
-                        .invitation(List.of("n1@host1:10913"), List.of("n1", "n5"))
+                new NodePlan(existing)
+                        .joinToken(List.of("n1@host1:10913"), List.of("n1", "n5"))
                         .text();
         Map<String, String> joined = after(FIRST, choice("n2", "host2", "single", invitation));
         assertEquals("n1@host1:10913,n2@host2:10913", joined.get("cluster.nodes"));
@@ -81,20 +81,21 @@ final class NodePlanTest {
         assertEquals("sync", joined.get("broker.strategy"));
         assertEquals("a secret", joined.get("cluster.secret"));
 
-        refuses("Node n5 already exists", choice("n5", "host2", "single", invitation));
-        refuses("cannot reach 127.0.0.1", choice("n2", "127.0.0.1", "single", invitation));
-        refuses("invalid or incomplete", choice("n2", "host2", "", invitation.substring(0, 40)));
+        assertRejected("Node n5 already exists", choice("n5", "host2", "single", invitation));
+        assertRejected("cannot reach 127.0.0.1", choice("n2", "127.0.0.1", "single", invitation));
+        assertRejected(
+                "invalid or incomplete", choice("n2", "host2", "", invitation.substring(0, 40)));
     }
 
     @Test
     void refusesToCreateARaftGroupThatCouldNotGrow() {
-        refuses("Choose sync", choice("n1", "host1", "raft", ""));
+        assertRejected("Choose sync", choice("n1", "host1", "raft", ""));
     }
 
-    private static void refuses(String why, NodeChoice wanted) {
+    private static void assertRejected(String message, NodeChoice desired) {
         ManagementException refused =
-                assertThrows(ManagementException.class, () -> changes(FIRST, wanted));
+                assertThrows(ManagementException.class, () -> changes(FIRST, desired));
         assertEquals(Reason.INVALID, refused.reason());
-        assertTrue(refused.getMessage().contains(why), refused::getMessage);
+        assertTrue(refused.getMessage().contains(message), refused::getMessage);
     }
 }

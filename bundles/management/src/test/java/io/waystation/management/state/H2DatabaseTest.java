@@ -35,16 +35,16 @@ final class H2DatabaseTest {
 
     private static final String FILE = "management.mv.db";
 
-    /** Copied while it is open, a database is as a process leaves it that is killed. */
+    /** A copy of an open database's file is in the state that a killed process would leave. */
     @Test
-    void keepsWhatWasWrittenWhenTheProcessIsKilled(@TempDir Path folder) throws Exception {
-        Path live = folder.resolve("live");
+    void committedRecordsSurviveProcessKill(@TempDir Path directory) throws Exception {
+        Path live = directory.resolve("live");
         try (H2Database database = ConsoleSynchronizer.openDatabase(live)) {
             AuditStore store = new AuditStore(database, "n1", 100);
-            useSpaceAgainAtOnce(live);
+            reuseSpaceImmediately(live);
             for (int i = 1; i <= 10; i++) {
                 store.append(new AuditEntry(i, "vera", "here", "ACTION", "", "", "", "done"));
-                Path killed = Files.createDirectory(folder.resolve("killed" + i));
+                Path killed = Files.createDirectory(directory.resolve("killed" + i));
                 Files.copy(live.resolve(FILE), killed.resolve(FILE));
                 assertEquals(i, newestIn(killed));
             }
@@ -52,20 +52,20 @@ final class H2DatabaseTest {
     }
 
     /**
-     * Records hang that wait for a transaction; they would for a minute. One may slip in when that
-     * ends: then it is there.
+     * Appends that are blocked by an open transaction would otherwise delay the close for a minute.
+     * One may still succeed when the transaction ends, and must then be stored.
      */
     @Test
-    void isClosedWhileRecordsHang(@TempDir Path folder) throws Exception {
-        H2Database database = ConsoleSynchronizer.openDatabase(folder.resolve("live"));
+    void closesWhileAppendsAreBlocked(@TempDir Path directory) throws Exception {
+        H2Database database = ConsoleSynchronizer.openDatabase(directory.resolve("live"));
         AuditStore store = new AuditStore(database, "n1", 100);
         AuditEntry entry = new AuditEntry(1, "vera", "here", "ACTION", "", "", "", "done");
         store.append(entry);
         CountDownLatch isTaken = new CountDownLatch(1);
         CountDownLatch isClosed = new CountDownLatch(1);
-        List<Future<?>> hanging = new ArrayList<>();
+        List<Future<?>> blocked = new ArrayList<>();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            hanging.add(
+            blocked.add(
                     threads.submit(
                             () ->
                                     database.transaction(
@@ -73,33 +73,33 @@ final class H2DatabaseTest {
                                                     takeNumber(connection, isTaken, isClosed))));
             isTaken.await();
             for (int i = 0; i < 4; i++) {
-                hanging.add(threads.submit(() -> store.append(entry)));
+                blocked.add(threads.submit(() -> store.append(entry)));
             }
             assertThrows(
-                    TimeoutException.class, () -> hanging.get(1).get(500, TimeUnit.MILLISECONDS));
+                    TimeoutException.class, () -> blocked.get(1).get(500, TimeUnit.MILLISECONDS));
             assertTimeoutPreemptively(Duration.ofSeconds(30), database::close);
             isClosed.countDown();
-            assertThrows(ExecutionException.class, hanging.getFirst()::get);
+            assertThrows(ExecutionException.class, blocked.getFirst()::get);
         }
-        long written = hanging.stream().filter(it -> it.state() == Future.State.SUCCESS).count();
-        assertTrue(newestIn(folder.resolve("live")) > written);
+        long written = blocked.stream().filter(it -> it.state() == Future.State.SUCCESS).count();
+        assertTrue(newestIn(directory.resolve("live")) > written);
     }
 
     @Test
-    void damageThatAQueryFindsRaisesAnAlarm(@TempDir Path folder) throws Exception {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(folder)) {
+    void damageThatAQueryFindsRaisesAnAlarm(@TempDir Path directory) throws Exception {
+        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
             boolean unused =
                     database.update(
                             "insert into key_value select x, space(900) from system_range(1, 500)");
         }
-        try (H2Database database = ConsoleSynchronizer.openDatabase(folder)) {
-            byte[] intact = Files.readAllBytes(folder.resolve(FILE));
-            Files.write(folder.resolve(FILE), new byte[intact.length]);
+        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
+            byte[] intact = Files.readAllBytes(directory.resolve(FILE));
+            Files.write(directory.resolve(FILE), new byte[intact.length]);
             assertThrows(
                     ManagementException.class,
                     () -> database.query("select text from key_value", row -> row.getString(1)));
             assertEquals(FILE, database.alarms().alarms().getFirst().subject());
-            Files.write(folder.resolve(FILE), intact);
+            Files.write(directory.resolve(FILE), intact);
         }
     }
 
@@ -115,18 +115,18 @@ final class H2DatabaseTest {
         }
     }
 
-    /** As after 45 s. */
-    private static void useSpaceAgainAtOnce(Path folder) throws SQLException {
+    /** Makes H2 reuse freed space immediately, as it otherwise does after 45 seconds. */
+    private static void reuseSpaceImmediately(Path directory) throws SQLException {
         try (Connection connection =
                         DriverManager.getConnection(
-                                "jdbc:h2:retry:" + folder.resolve("management"), "sa", "");
+                                "jdbc:h2:retry:" + directory.resolve("management"), "sa", "");
                 Statement statement = connection.createStatement()) {
             boolean unused = statement.execute("set retention_time 0");
         }
     }
 
-    private static long newestIn(Path folder) {
-        try (H2Database database = ConsoleSynchronizer.openDatabase(folder)) {
+    private static long newestIn(Path directory) {
+        try (H2Database database = ConsoleSynchronizer.openDatabase(directory)) {
             AuditStore store = new AuditStore(database, "n1", 100);
             return store.last(store.own()).map(AuditRecord::number).orElse(0L);
         }

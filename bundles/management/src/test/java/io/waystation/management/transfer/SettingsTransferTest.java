@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Users and settings between two standalone sites, and through a backup. */
+/** Tests the transfer of users and settings between two standalone sites, and through a backup. */
 final class SettingsTransferTest {
     private static final String ADMIN = "ADMINISTRATOR hash 0 0 1";
 
@@ -69,7 +69,7 @@ final class SettingsTransferTest {
         }
 
         String get(String key) {
-            return store.now().values().getOrDefault(key, "");
+            return store.current().values().getOrDefault(key, "");
         }
     }
 
@@ -100,9 +100,9 @@ final class SettingsTransferTest {
         assertEquals(3, audited.size());
         assertFalse(audited.toString().contains("secret"));
 
-        KeyValues settled = a.store.now();
+        KeyValues settled = a.store.current();
         exchange(b);
-        assertEquals(settled, a.store.now());
+        assertEquals(settled, a.store.current());
     }
 
     @Test
@@ -141,7 +141,7 @@ final class SettingsTransferTest {
         Path pending = b.data.resolve(BackupSettings.PENDING);
         BackupSettings.read(file, "口令 one").write(pending, "");
         new SettingsBackup(b.store, Optional.empty(), b.data, "").importPending(Optional.empty());
-        assertEquals(Map.of("account.ann", ADMIN), b.store.now().values());
+        assertEquals(Map.of("account.ann", ADMIN), b.store.current().values());
         assertFalse(Files.exists(pending));
     }
 

@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What a node has to know to join a cluster, as a text that people carry over. Whoever has it can
- * join.
+ * A join token: the information that a node needs to join a cluster, encoded as text that an
+ * operator copies. Anyone who has the token can join.
  *
- * @param settings that it takes over as they are
- * @param nodes that it calls first, {@code id@host:port}: those that vote in the controller
- * @param nameServers {@code host:port}
- * @param exchanges where name servers exchange routes, {@code host:port}
- * @param names that are taken
+ * @param settings the settings that the joining node adopts unchanged
+ * @param nodes the seed nodes, as {@code id@host:port}; they are controller voters
+ * @param nameServers the name server addresses, as {@code host:port}
+ * @param exchanges the addresses at which name servers exchange routes, as {@code host:port}
+ * @param names the node names that are already in use
  */
-record Invitation(
+record JoinToken(
         Map<String, String> settings,
         List<String> nodes,
         List<String> nameServers,
@@ -33,9 +33,12 @@ record Invitation(
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Returns this with the current name servers, and with retired node names marked as taken. */
-    Invitation updatedFrom(Topology topology) {
-        return new Invitation(
+    /**
+     * Returns a copy with the current name servers, and with the names of removed nodes marked as
+     * in use.
+     */
+    JoinToken updatedFrom(Topology topology) {
+        return new JoinToken(
                 settings,
                 nodes,
                 topology.nameServers(nameServers),
@@ -55,12 +58,14 @@ record Invitation(
     }
 
     /**
-     * @throws ManagementException INVALID when it is none, or not all of one
+     * Parses a token.
+     *
+     * @throws ManagementException INVALID if the text is not a complete token
      */
-    static Invitation of(String text) {
+    static JoinToken of(String text) {
         try {
             return JSON.readValue(
-                    Base64.getUrlDecoder().decode(text.replaceAll("\\s", "")), Invitation.class);
+                    Base64.getUrlDecoder().decode(text.replaceAll("\\s", "")), JoinToken.class);
         } catch (IOException | IllegalArgumentException e) {
             throw new ManagementException(
                     Reason.INVALID, "The invitation is invalid or incomplete", e);
