@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The deterministic heart runs under a simulator: nothing of the world outside gets in. */
+/**
+ * Checks that the deterministic core uses no system clock, threads, randomness or I/O, so that it
+ * can run under the simulator.
+ */
 @AnalyzeClasses(
         packages = "io.waystation.broker",
         importOptions = ImportOption.DoNotIncludeTests.class)
@@ -36,7 +39,7 @@ final class ArchitectureTest {
                     .haveFullyQualifiedName("java.util.Date");
 
     @ArchTest
-    static final ArchRule hasNoThreadsAndNoChance =
+    static final ArchRule usesNoThreadsOrRandomness =
             noClasses()
                     .that()
                     .resideInAnyPackage(GROUP, SINGLE)
@@ -63,7 +66,7 @@ final class ArchitectureTest {
                             "java.io..", "java.net..", "java.nio.file..", "java.nio.channels..");
 
     @ArchTest
-    static final ArchRule heartKnowsNothingAroundIt =
+    static final ArchRule groupDoesNotDependOnOuterPackages =
             noClasses()
                     .that()
                     .resideInAnyPackage(GROUP)

@@ -14,8 +14,8 @@ import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
 /**
- * Refuses what a client user may not do, while access control is on. While it is off, notes of
- * those who send heartbeats whether they would be refused. On I/O threads.
+ * Rejects unauthorized client requests while access control is enabled. While it is disabled, only
+ * records whether each client that sends a heartbeat would be rejected. Runs on I/O threads.
  */
 public final class AccessGate implements RequestHandler {
     private final ClientAccess access;
@@ -31,7 +31,7 @@ public final class AccessGate implements RequestHandler {
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
         AccessRules rules = access.rules();
-        if (!isLookedAt(rules, request)) {
+        if (!needsCheck(rules, request)) {
             requests.handle(channel, request);
             return;
         }
@@ -44,7 +44,7 @@ public final class AccessGate implements RequestHandler {
             refusal = access.lockout().orElse(refusal);
         }
         if (request.code() == RequestCode.HEART_BEAT) {
-            clients.heard(
+            clients.recordHeartbeat(
                     HeartbeatData.decode(request.bodyBytes()).clientId(),
                     channel.remoteAddress(),
                     accessKey == null ? "" : accessKey,
@@ -59,12 +59,12 @@ public final class AccessGate implements RequestHandler {
         }
     }
 
-    private static boolean isLookedAt(AccessRules rules, RemotingCommand request) {
+    private static boolean needsCheck(AccessRules rules, RemotingCommand request) {
         return rules.isOn()
                 || (request.code() == RequestCode.HEART_BEAT && !rules.users().isEmpty());
     }
 
-    /** Empty: there is nothing against it. */
+    /** Returns the reason for rejecting the request, or an empty string if it is allowed. */
     private static String refusal(AccessRules rules, String accessKey, RemotingCommand request) {
         ClientRights user = rules.users().get(accessKey);
         if (user == null) {
@@ -73,6 +73,6 @@ public final class AccessGate implements RequestHandler {
         if (!new Credentials(accessKey, user.secretKey()).haveSigned(request)) {
             return "the request is not signed with the secret key of client user " + accessKey;
         }
-        return user.isAdministrator() ? "" : RequestPermissions.lacking(user, request);
+        return user.isAdministrator() ? "" : RequestPermissions.missingPermission(user, request);
     }
 }

@@ -10,50 +10,56 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who has sent heartbeats lately, by which access key, and what access control has against it.
- * Thread-safe.
+ * Tracks the clients that have recently sent a heartbeat, with their access key and the reason, if
+ * any, for which access control rejects them. Thread-safe.
  */
 public final class SeenClients {
     private static final int CLIENTS_MAX = 10_000;
 
-    /** Three heartbeats. */
-    private static final long KEPT_NS = TimeUnit.SECONDS.toNanos(90);
+    /** How long a client stays listed after its last heartbeat: three heartbeat intervals. */
+    private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(90);
 
     private final NodeClock clock;
     private final Map<String, Seen> byId = new ConcurrentHashMap<>();
 
-    private record Seen(String facts, long atNs) {}
+    private record Seen(String description, long atNs) {}
 
     public SeenClients(NodeClock clock) {
         this.clock = clock;
     }
 
     /**
-     * @param accessKey as it says; empty: none
-     * @param refusal empty: there is nothing against it
+     * Records a client's heartbeat.
+     *
+     * @param accessKey the unverified access key in the request; empty if there is none
+     * @param refusal the reason for rejecting the client; empty if it is allowed
      */
-    void heard(String clientId, InetSocketAddress from, String accessKey, String refusal) {
+    void recordHeartbeat(
+            String clientId, InetSocketAddress from, String accessKey, String refusal) {
         String id = Names.printable(clientId);
         if (byId.size() < CLIENTS_MAX || byId.containsKey(id)) {
-            String facts =
+            String description =
                     String.join(
                             "\t",
                             from.getAddress().getHostAddress(),
                             Names.printable(accessKey),
                             refusal);
-            byId.put(id, new Seen(facts, clock.monotonicNs()));
+            byId.put(id, new Seen(description, clock.monotonicNs()));
         }
     }
 
     public void expire() {
         long nowNs = clock.monotonicNs();
-        byId.values().removeIf(seen -> nowNs - seen.atNs > KEPT_NS);
+        byId.values().removeIf(seen -> nowNs - seen.atNs > EXPIRY_NS);
     }
 
-    /** By {@code client } and its id: address, access key and refusal, with tabs between them. */
-    public Map<String, String> facts() {
+    /**
+     * Returns one entry per client. The key is {@code "client "} followed by the client id; the
+     * value is the tab-separated address, access key and rejection reason.
+     */
+    public Map<String, String> describe() {
         Map<String, String> all = new TreeMap<>();
-        byId.forEach((id, seen) -> all.put("client " + id, seen.facts));
+        byId.forEach((id, seen) -> all.put("client " + id, seen.description));
         return all;
     }
 }

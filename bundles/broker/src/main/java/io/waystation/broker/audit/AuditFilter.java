@@ -31,7 +31,10 @@ public final class AuditFilter implements RequestHandler {
     private static final List<String> TARGETS =
             List.of("group", "groupName", "consumerGroup", "destGroup", "topic");
 
-    /** Listed, so that signatures and tokens never reach the log. */
+    /**
+     * The request fields that are audited. This is an allowlist, so that signatures and tokens
+     * never reach the audit log.
+     */
     private static final List<String> ARGUMENTS =
             List.of(
                     "readQueueNums",
@@ -64,7 +67,8 @@ public final class AuditFilter implements RequestHandler {
             next.handle(channel, request);
             return;
         }
-        // The request is released before the response is sent.
+        // Copy the fields now, because the request's buffer is released before the response is
+        // sent.
         String user = verifiedUser(request);
         String address = channel.remoteAddress().getHostString();
         String target = shorten(target(request));
@@ -128,7 +132,10 @@ public final class AuditFilter implements RequestHandler {
                 .collect(Collectors.joining(" "));
     }
 
-    /** A large body is not parsed here: the client may not be authenticated. */
+    /**
+     * Returns the audited arguments and the start of the body. The body is not parsed, because it
+     * may be large and the client may not be authenticated.
+     */
     private String details(RemotingCommand request) {
         StringJoiner details = new StringJoiner(" ").add("brokerGroup=" + brokerGroup);
         ARGUMENTS.stream()

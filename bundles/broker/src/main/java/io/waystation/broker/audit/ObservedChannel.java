@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A channel that shows each response to an observer before sending it. Thread-safe. */
+/** A channel that passes each response to an observer before sending it. Thread-safe. */
 record ObservedChannel(RemotingChannel channel, Consumer<RemotingCommand> observer)
         implements RemotingChannel {
 

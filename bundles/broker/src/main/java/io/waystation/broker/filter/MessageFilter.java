@@ -10,23 +10,25 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * Which messages a subscription wants: as a predicate by the hash of their tags, which the store
- * asks before it reads a message, then by the message itself. Immutable.
+ * Selects the messages of a subscription in two stages: the store tests the tag hash before it
+ * reads a message, and {@link #passes} then tests the message itself. Immutable.
  */
 public interface MessageFilter extends IntPredicate {
 
     /**
-     * @param message the stored message, which stays as it is
+     * Returns whether a message matches the filter.
+     *
+     * @param message the stored message; the buffer is not modified
      */
     default boolean passes(ByteBuffer message) {
         return true;
     }
 
     /**
-     * The filter of a subscription.
+     * Creates the filter of a subscription.
      *
-     * @throws WireException (23) when its expression cannot be understood, (1) when expressions of
-     *     its type are not known
+     * @throws WireException with code 23 if the expression cannot be parsed, or code 1 if the
+     *     expression type is not supported
      */
     static MessageFilter of(SubscriptionData subscription) {
         return switch (subscription.expressionType()) {
@@ -42,7 +44,8 @@ public interface MessageFilter extends IntPredicate {
     }
 
     /**
-     * The filter of a request that brings its own expression; see {@link #of(SubscriptionData)}.
+     * Creates the filter for a request that carries its own expression; see {@link
+     * #of(SubscriptionData)}.
      */
     static MessageFilter of(String topic, String expressionType, String expression) {
         try {

@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
- * Passes messages whose properties fulfil an SQL92 expression, in RocketMQ's dialect. A message for
- * which it cannot be decided does not pass. Immutable.
+ * Accepts messages whose properties satisfy an SQL92 expression in RocketMQ's dialect. A message
+ * for which the expression cannot be evaluated is filtered out. Immutable.
  */
 final class SqlFilter implements MessageFilter {
     private static final int CHARS_MAX = 16_384;
@@ -28,7 +28,9 @@ final class SqlFilter implements MessageFilter {
     }
 
     /**
-     * @throws WireException (23) when the expression cannot be understood
+     * Parses an expression.
+     *
+     * @throws WireException with code 23 if the expression is invalid or too long
      */
     static SqlFilter of(String expression) {
         if (expression.length() > CHARS_MAX) {
@@ -42,9 +44,10 @@ final class SqlFilter implements MessageFilter {
         }
     }
 
-    private static WireException illegal(String why) {
+    private static WireException illegal(String reason) {
         return new WireException(
-                ResponseCode.SUBSCRIPTION_PARSE_FAILED, "the SQL92 expression is illegal: " + why);
+                ResponseCode.SUBSCRIPTION_PARSE_FAILED,
+                "the SQL92 expression is illegal: " + reason);
     }
 
     @Override
@@ -59,12 +62,13 @@ final class SqlFilter implements MessageFilter {
         try {
             return Boolean.TRUE.equals(expression.evaluate(new Properties(properties)));
         } catch (Exception e) {
-            // Its text says number, the message's property is none: what the parser's own throw.
+            // The evaluator throws if the expression expects a number and the property is not
+            // numeric.
             return false;
         }
     }
 
-    /** A message's properties as the expression sees them: texts. */
+    /** Exposes a message's properties to the expression as strings. */
     private record Properties(ByteBuffer bytes) implements EvaluationContext {
         @Override
         public @Nullable Object get(String name) {

@@ -6,12 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Passes messages by the hash of their tags; clients compare the tags themselves again. Immutable.
+ * Filters messages by tag hash. Clients filter again by the tag itself, which removes hash
+ * collisions. Immutable.
  */
 final class TagFilter implements MessageFilter {
     private static final TagFilter ALL = new TagFilter(new int[0]);
 
-    /** Sorted; empty: everything passes. */
+    /** The accepted tag hashes, sorted. An empty array accepts every message. */
     private final int[] hashes;
 
     private TagFilter(int[] hashes) {

@@ -53,37 +53,38 @@ final class AddressHolder {
     }
 
     /**
-     * Moves towards the desired state.
+     * Acquires, renews or releases the address as needed to reach the desired state.
      *
-     * @param wanted null to hold no address
-     * @param mayAnnounce false if a newer master may exist, whose traffic must not be attracted
+     * @param desired the address to hold, or null to hold none
+     * @param mayAnnounce false if a newer master may exist, whose traffic must not be diverted to
+     *     this machine
      */
-    synchronized void update(@Nullable FloatingAddress wanted, boolean mayAnnounce, long nowNs) {
-        boolean hasChanged = !Objects.equals(wanted, current);
+    synchronized void update(@Nullable FloatingAddress desired, boolean mayAnnounce, long nowNs) {
+        boolean hasChanged = !Objects.equals(desired, current);
         if (hasChanged) {
             release();
         }
         boolean isDue =
                 hasChanged || (mayAnnounce && !isAnnounced) || nowNs - renewedNs >= RENEWAL_NS;
-        if (wanted == null || isClosed || !isDue) {
+        if (desired == null || isClosed || !isDue) {
             return;
         }
-        current = wanted;
+        current = desired;
         renewedNs = nowNs;
         isAnnounced = mayAnnounce;
         try {
-            host.hold(wanted);
+            host.hold(desired);
             if (!isAdded) {
-                LOG.info("Acquired the floating address {}", wanted.host());
+                LOG.info("Acquired the floating address {}", desired.host());
             }
             isAdded = true;
             if (mayAnnounce) {
-                host.announce(wanted);
+                host.announce(desired);
             }
             clearFailure();
         } catch (IOException e) {
             hasFailed = true;
-            alarms.raise(alarm(wanted, String.valueOf(e.getMessage())));
+            alarms.raise(alarm(desired, String.valueOf(e.getMessage())));
         }
     }
 
@@ -94,7 +95,8 @@ final class AddressHolder {
 
     private void release() {
         if (current != null && isAdded) {
-            // Without the address, nothing can be sent to the clients that are connected to it.
+            // Reset the connections first: once the address is removed, no reset can reach its
+            // clients.
             resetConnections.accept(InetAddress.ofLiteral(current.host()));
             try {
                 host.release(current);

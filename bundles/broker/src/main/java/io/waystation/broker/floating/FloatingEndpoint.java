@@ -33,6 +33,8 @@ public final class FloatingEndpoint implements AutoCloseable {
     private String endpoint;
 
     /**
+     * Creates the endpoint of one group.
+     *
      * @param ownEndpoint the node's advertised {@code host:port}
      * @param resetConnections resets the client connections to a local address; may block
      */
@@ -50,23 +52,26 @@ public final class FloatingEndpoint implements AutoCloseable {
         this.holder = new AddressHolder(new LinuxAddresses(), engine.alarms(), resetConnections);
     }
 
-    /** Follows the group's options and lease until the executor is closed. Thread-safe. */
-    public void watch(SerialExecutor executor, Runnable whenChanged) {
+    /**
+     * Polls the group's options and lease until the executor is closed, and runs the callback when
+     * the endpoint changes. Thread-safe.
+     */
+    public void watch(SerialExecutor executor, Runnable onChange) {
         executor.schedule(
                 POLL_NS,
                 () -> {
-                    watch(executor, whenChanged);
+                    watch(executor, onChange);
                     String before = endpoint;
                     if (!refresh().equals(before)) {
-                        whenChanged.run();
+                        onChange.run();
                     }
                 });
     }
 
     /**
-     * Starts any due change of the machine's addresses, and returns the {@code host:port} to
-     * publish. It assumes success, because a client that saw the node's own address would keep it
-     * for 30 s.
+     * Starts acquiring or releasing the floating address if needed, and returns the {@code
+     * host:port} to publish. The result assumes that a pending acquisition succeeds, because a
+     * client that saw the node's own address would cache it for 30 s.
      */
     public String refresh() {
         FloatingAddress configured =
@@ -76,15 +81,15 @@ public final class FloatingEndpoint implements AutoCloseable {
                                 .orElse(null));
         MasterClaim claim =
                 configured == null ? MasterClaim.NONE : engine.control().claim(clock.monotonicNs());
-        FloatingAddress wanted = claim == MasterClaim.NONE ? null : configured;
-        if ((wanted != null || requested != null) && isUpdating.compareAndSet(false, true)) {
-            requested = wanted;
-            Thread.startVirtualThread(() -> update(wanted, claim));
+        FloatingAddress desired = claim == MasterClaim.NONE ? null : configured;
+        if ((desired != null || requested != null) && isUpdating.compareAndSet(false, true)) {
+            requested = desired;
+            Thread.startVirtualThread(() -> update(desired, claim));
         }
         endpoint =
-                wanted == null || holder.hasFailed()
+                desired == null || holder.hasFailed()
                         ? ownEndpoint
-                        : wanted.host() + ownEndpoint.substring(ownEndpoint.lastIndexOf(':'));
+                        : desired.host() + ownEndpoint.substring(ownEndpoint.lastIndexOf(':'));
         return endpoint;
     }
 
@@ -101,9 +106,9 @@ public final class FloatingEndpoint implements AutoCloseable {
         return null;
     }
 
-    private void update(@Nullable FloatingAddress wanted, MasterClaim claim) {
+    private void update(@Nullable FloatingAddress desired, MasterClaim claim) {
         try {
-            holder.update(wanted, claim == MasterClaim.CONFIRMED, clock.monotonicNs());
+            holder.update(desired, claim == MasterClaim.CONFIRMED, clock.monotonicNs());
         } finally {
             isUpdating.set(false);
         }

@@ -9,7 +9,10 @@ interface HostAddresses {
     /** Adds an address, or renews it. It expires unless it is renewed every second. */
     void hold(FloatingAddress address) throws IOException;
 
-    /** Makes the neighbours send the address's traffic to this machine. */
+    /**
+     * Announces an address by gratuitous ARP, so that the local network sends its traffic to this
+     * machine.
+     */
     void announce(FloatingAddress address) throws IOException;
 
     /** Removes an address that {@link #hold} has added. */

@@ -41,7 +41,10 @@ final class LinuxAddresses implements HostAddresses {
                         "0"));
     }
 
-    /** {@code arping} lingers for a second, so its failure is reported by the next call. */
+    /**
+     * Starts {@code arping} without waiting for it. The process runs for a second, so a later call
+     * reports its failure.
+     */
     @Override
     public void announce(FloatingAddress address) throws IOException {
         announcements.addLast(

@@ -5,7 +5,7 @@ import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 
-/** A request that is answered once. */
+/** A JMS request with its response callback, which is invoked at most once. */
 final class Call {
     final JmsRequest request;
     final int bytes;
@@ -32,7 +32,10 @@ final class Call {
         }
     }
 
-    /** Leaves the outcome open. Closing the link keeps later requests from overtaking the retry. */
+    /**
+     * Fails the request with an unknown outcome, so that the client reconnects and retries. Closing
+     * the link keeps later requests from overtaking the retry.
+     */
     void interrupt(String reason) {
         fail(JmsError.RECONNECT.exception(reason));
         request.link().close();

@@ -34,7 +34,10 @@ final class JmsMaster {
     private static final int FORMAT_VERSION = 1;
     private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Responses with message data that may wait for a commit; each has up to 3 MiB. */
+    /**
+     * The maximum number of responses with message data that may wait for a commit. Each holds up
+     * to 3 MiB.
+     */
     private static final int WAITING_READS_MAX = 16;
 
     private final Rows rows;
@@ -84,17 +87,26 @@ final class JmsMaster {
         checkTimeouts();
     }
 
-    /** Returns whether a whole turn must wait for a commit, which then calls the wake-up. */
+    /**
+     * Returns whether the next turn (batch of requests) must wait for a commit. The commit runs the
+     * wake-up callback.
+     */
     boolean isCongested() {
         return rows.isCongested();
     }
 
-    /** Returns whether further requests must wait for a commit, which then calls the wake-up. */
+    /**
+     * Returns whether further requests must wait for a commit. The commit runs the wake-up
+     * callback.
+     */
     boolean isSaturated() {
         return waitingReads >= WAITING_READS_MAX || rows.isCongested();
     }
 
-    /** Executes a request. Its response, even an error, waits for all that was decided before. */
+    /**
+     * Executes a request. The response, even an error, is sent only after all earlier changes have
+     * committed.
+     */
     void execute(Call call) {
         unanswered.add(call);
         JmsOperation operation = call.request.operation();
@@ -109,7 +121,8 @@ final class JmsMaster {
             respond(call, () -> call.fail(e));
         } catch (RuntimeException e) {
             if (rows.isOpen() && !(e instanceof WaystationException)) {
-                // A retry would fail again, and interrupt all other clients each time.
+                // Fail the request permanently: a retry would throw again and disconnect all other
+                // clients each time.
                 call.fail(
                         JmsError.INTERNAL.exception(
                                 "The broker failed to execute the request: " + e));
@@ -131,7 +144,9 @@ final class JmsMaster {
         rows.checkpoint();
     }
 
-    /** Does background work that is due, dispatches, and appends all changes to the log. */
+    /**
+     * Runs due maintenance, dispatches messages to consumers, and appends all changes to the log.
+     */
     void finishTurn() {
         if (isMaintenanceDue && !isMaintenanceUncommitted) {
             maintain();
@@ -148,10 +163,13 @@ final class JmsMaster {
         wakeUp.run();
     }
 
-    /** Returns the first log position that is needed, and tries to free those before another. */
-    long firstNeeded(long wantedPosition) {
+    /**
+     * Returns the oldest log position that JMS still needs. If that is before the requested trim
+     * position, schedules the older payloads for relocation.
+     */
+    long firstNeeded(long trimPosition) {
         long needed = payloads.firstNeeded();
-        relocateBefore = needed < wantedPosition ? wantedPosition : 0;
+        relocateBefore = needed < trimPosition ? trimPosition : 0;
         return Math.min(needed, bridges.firstNeeded());
     }
 
@@ -170,7 +188,10 @@ final class JmsMaster {
                 });
     }
 
-    /** Does one slice. The next waits for its commit, so background work cannot flood the log. */
+    /**
+     * Runs one bounded step of maintenance. The next step waits until this one has committed, so
+     * background work cannot flood the log.
+     */
     private void maintain() {
         isMaintenanceDue = false;
         isMaintenanceUncommitted = true;

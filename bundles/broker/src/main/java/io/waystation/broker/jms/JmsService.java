@@ -46,22 +46,25 @@ public final class JmsService {
     private final Predicate<String> isInOtherGroup;
     private final Queue<Call> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTurnQueued = new AtomicBoolean();
-    private volatile boolean isTurnWanted;
+    private volatile boolean isTurnRequested;
     private volatile boolean hasState;
     private @Nullable JmsMaster master;
     private boolean isLoading;
 
-    /** Whether no JMS entry is uncommitted, so that the state can be loaded. */
+    /**
+     * True if all JMS log entries have committed or been discarded, so that the state can be
+     * loaded.
+     */
     private boolean isLogSettled;
 
     private boolean isTicking;
     private long reloadAtNs;
 
     /**
-     * Creates the service before the engine can become master.
+     * Creates the service. Must be called before the engine can become master.
      *
-     * @param executor the engine's
-     * @param isInOtherGroup whether another broker group has a RocketMQ topic
+     * @param executor the engine's executor
+     * @param isInOtherGroup tests whether a RocketMQ topic exists in another broker group
      */
     public JmsService(
             GroupEngine engine,
@@ -77,13 +80,15 @@ public final class JmsService {
                 .put("unconsumed JMS messages", (wanted, isDiskPressure) -> firstNeeded(wanted));
     }
 
-    /** Returns whether the group stores JMS state, as of its last mastership here. Thread-safe. */
+    /**
+     * Returns whether the group had JMS state when this replica was last its master. Thread-safe.
+     */
     public boolean hasState() {
         return hasState;
     }
 
     /**
-     * Queues a request. The caller bounds the number of unanswered ones. Thread-safe.
+     * Queues a request. The caller must limit the number of in-flight requests. Thread-safe.
      *
      * @param bytes the size of the encoded request
      * @param response called once, in protocol order, with a result or an error; must not block
@@ -121,14 +126,14 @@ public final class JmsService {
     }
 
     private void requestTurn() {
-        isTurnWanted = true;
+        isTurnRequested = true;
         if (isTurnQueued.compareAndSet(false, true)) {
             log.post(this::turn, this::turnRefused);
         }
     }
 
     private void turn() {
-        isTurnWanted = false;
+        isTurnRequested = false;
         JmsMaster current = master;
         if (current != null) {
             guarded(() -> serve(current));
@@ -140,16 +145,19 @@ public final class JmsService {
         endTurn();
     }
 
-    /** May run on any thread. No turn starts meanwhile, so none can skip a client's request. */
+    /**
+     * Fails the queued requests when the engine refuses to run a turn. May run on any thread. No
+     * turn can start meanwhile, so a client's requests are never executed with a gap.
+     */
     private void turnRefused(Refusal refusal) {
-        isTurnWanted = false;
+        isTurnRequested = false;
         interruptQueued(refusal.text());
         endTurn();
     }
 
     private void endTurn() {
         isTurnQueued.set(false);
-        if (isTurnWanted) {
+        if (isTurnRequested) {
             requestTurn();
         }
     }
@@ -179,7 +187,9 @@ public final class JmsService {
         }
     }
 
-    /** Loads the state once the entries of an earlier attempt have committed or vanished. */
+    /**
+     * Loads the state once the log entries of an earlier attempt have committed or been discarded.
+     */
     private void awaitLoad() {
         boolean isNeeded = hasState || !inbox.isEmpty();
         if (isLoading || !isNeeded || environment.clock().monotonicNs() - reloadAtNs < 0) {
@@ -248,11 +258,11 @@ public final class JmsService {
         }
     }
 
-    private long firstNeeded(long wantedPosition) {
+    private long firstNeeded(long trimPosition) {
         if (master != null) {
-            return master.firstNeeded(wantedPosition);
+            return master.firstNeeded(trimPosition);
         }
-        return hasState ? 0 : wantedPosition;
+        return hasState ? 0 : trimPosition;
     }
 
     private void startTicking() {

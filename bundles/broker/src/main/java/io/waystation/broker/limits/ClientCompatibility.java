@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Adapts responses that a client would misread at the cost of messages. Thread-safe. */
+/** Adapts responses that some clients would misinterpret and thereby lose messages. Thread-safe. */
 public final class ClientCompatibility {
     private static final int VERSION_5_0_0 = 413;
     private static final int VERSION_5_3_0 = 473;
@@ -23,7 +23,10 @@ public final class ClientCompatibility {
 
     private ClientCompatibility() {}
 
-    /** Returns a code for overload that the client retries; only Java from 5.3 retries code 2. */
+    /**
+     * Returns an overload response code that the client retries. Only Java clients from version 5.3
+     * retry {@code SYSTEM_BUSY}.
+     */
     public static int busyCode(RemotingCommand request) {
         return request.language() == Language.JAVA && request.version() >= VERSION_5_3_0
                 ? ResponseCode.SYSTEM_BUSY
@@ -39,7 +42,10 @@ public final class ClientCompatibility {
                 && request.version() == RemotingCommand.VERSION;
     }
 
-    /** Returns whether a pull or commit is marked as that of our client's consumer. */
+    /**
+     * Returns whether a pull or offset commit is marked as coming from a consumer of Waystation's
+     * own client.
+     */
     public static boolean isOwnConsumer(RemotingCommand request) {
         return request.has(WaystationRequestCode.CONSUMER_FIELD);
     }

@@ -9,14 +9,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The size limit of a message's properties. The broker adds properties to retries and dead letters;
- * where they do not all fit, it leaves out its own and never the application's. Thread-safe.
+ * Enforces the size limit of a message's properties. The broker adds properties to retries and dead
+ * letters. If the result is too large, it drops its own properties, never the application's.
+ * Thread-safe.
  */
 public final class PropertyLimit {
     /** Clients read the length as a signed 16-bit number. */
     public static final int BYTES_MAX = Short.MAX_VALUE;
 
-    /** Least important first. Only messages of earlier releases can lack room for the last. */
+    /**
+     * The broker's properties that may be dropped, least important first. Only messages written by
+     * earlier releases can lack room for the last one.
+     */
     private static final List<String> OPTIONAL =
             List.of(
                     PropertyName.CLUSTER,
@@ -26,16 +30,16 @@ public final class PropertyLimit {
                     PropertyName.ORIGIN_MESSAGE_ID,
                     PropertyName.RETRY_TOPIC);
 
-    /** More than any one optional property takes. */
+    /** An upper bound for the size of any single optional property. */
     private static final int OPTIONAL_BYTES_MAX = 512;
 
     private PropertyLimit() {}
 
     /**
-     * Checks that the properties of a new message leave room for the cluster name and, in a retry,
-     * for the original topic instead.
+     * Checks that the properties of a new message leave room for the cluster name, and for the
+     * original topic that replaces it in a retry.
      *
-     * @throws MessageFormatException if they do not
+     * @throws MessageFormatException if the properties are too large
      */
     public static void check(ByteBuffer properties, String topic, String cluster) {
         int allowed = BYTES_MAX - length(PropertyName.CLUSTER, cluster);
@@ -56,16 +60,19 @@ public final class PropertyLimit {
         return properties.remaining() > BYTES_MAX - OPTIONAL_BYTES_MAX;
     }
 
-    /** Includes the separator that the preceding property may lack. */
+    /**
+     * Returns the encoded length of a property, including the separator that the preceding property
+     * may lack.
+     */
     private static int length(String name, String value) {
         return name.length() + value.length() + 3;
     }
 
     /**
-     * Returns the properties without as many optional ones as it takes to meet the limit; the same
-     * buffer if they meet it already.
+     * Drops optional properties until the size limit is met. Returns the same buffer if it is
+     * already within the limit.
      *
-     * @throws MessageFormatException if the other properties alone exceed it
+     * @throws MessageFormatException if the remaining properties still exceed the limit
      */
     public static ByteBuffer fit(ByteBuffer properties) {
         if (properties.remaining() <= BYTES_MAX) {

@@ -18,53 +18,57 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has topics that a first send has made in one group in all of them: each group's master makes
- * those that it lacks. Where topics are not made on first send, neither are these. For the group's
- * executor.
+ * Propagates auto-created topics to all broker groups: when a send has created a topic in one
+ * group, the master of every other group creates it too. Does nothing if topic auto-creation is
+ * disabled. Confined to the group's executor.
  */
 final class AutomaticTopics {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticTopics.class);
     private static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int AT_ONCE_MAX = 1_000;
+    private static final int TOPICS_PER_POLL_MAX = 1_000;
 
     private final BrokerContext context;
     private final SerialExecutor executor;
 
-    /** Deleted here, and not yet in all other groups: they are not to come back from there. */
+    /**
+     * Topics that were deleted in this group but still exist in others, and must not be recreated
+     * from there.
+     */
     private final Set<String> deleted = new HashSet<>();
 
-    /** Of which none was missing here. */
-    private Map<String, TopicRoute> complete = Map.of();
+    /** The last snapshot of the auto-created topics in which none was missing from this group. */
+    private Map<String, TopicRoute> lastSynced = Map.of();
 
     AutomaticTopics(BrokerContext context, SerialExecutor executor) {
         this.context = context;
         this.executor = executor;
     }
 
-    /** Looks from now on, each second. */
-    void look() {
-        executor.schedule(TICK_NS, this::look);
-        Map<String, TopicRoute> wanted = context.routes().automaticTopics();
-        boolean isToBeDone =
+    /** Creates the missing topics, and schedules itself to run again in one second. */
+    void poll() {
+        executor.schedule(TICK_NS, this::poll);
+        Map<String, TopicRoute> desired = context.routes().automaticTopics();
+        boolean isEnabled =
                 context.options().topics().isMadeOnFirstSend() && context.engine().isMaster();
-        if (!isToBeDone) {
-            complete = Map.of();
-        } else if (wanted != complete) {
-            make(wanted);
+        if (!isEnabled) {
+            lastSynced = Map.of();
+        } else if (desired != lastSynced) {
+            createMissing(desired);
         }
     }
 
-    private void make(Map<String, TopicRoute> wanted) {
-        deleted.retainAll(wanted.keySet());
+    private void createMissing(Map<String, TopicRoute> desired) {
+        deleted.retainAll(desired.keySet());
         List<TopicRoute> missing =
-                wanted.values().stream()
+                desired.values().stream()
                         .filter(topic -> context.view().topic(topic.topic()) == null)
                         .filter(topic -> !deleted.contains(topic.topic()))
-                        .limit(AT_ONCE_MAX)
+                        .limit(TOPICS_PER_POLL_MAX)
                         .toList();
-        missing.forEach(topic -> context.engine().putTopic(settings(topic), new Made(topic)));
+        missing.forEach(
+                topic -> context.engine().putTopic(settings(topic), new CreationReply(topic)));
         if (missing.isEmpty()) {
-            complete = wanted;
+            lastSynced = desired;
         }
     }
 
@@ -79,7 +83,10 @@ final class AutomaticTopics {
                 false);
     }
 
-    /** Topics are gone from this group, of which others have not been told yet. */
+    /**
+     * Records that topics were deleted in this group, so that they are not recreated while other
+     * groups still have them.
+     */
     void deleted(Collection<TopicSettings> topics) {
         topics.stream()
                 .map(TopicSettings::name)
@@ -87,15 +94,18 @@ final class AutomaticTopics {
                 .forEach(deleted::add);
     }
 
-    /** Whether a topic can be one: not where an operator has said in which groups it is. */
-    boolean mayBe(String topic) {
+    /**
+     * Returns whether a topic may be auto-created, which is not the case if an operator has
+     * assigned it to specific groups.
+     */
+    boolean mayAutoCreate(String topic) {
         return context.routes().queues(topic).values().stream().allMatch(TopicRoute::isAutomatic);
     }
 
-    /** What was not made is tried again. */
-    private record Made(TopicRoute topic) implements Reply<TopicSettings> {
+    /** Logs the result of a topic creation. The next poll retries a failed one. */
+    private record CreationReply(TopicRoute topic) implements Reply<TopicSettings> {
         @Override
-        public void done(TopicSettings made) {
+        public void done(TopicSettings created) {
             LOG.debug("Created topic {} in this group", topic.topic());
         }
 

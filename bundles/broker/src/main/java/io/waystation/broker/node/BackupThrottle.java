@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * share of the time. An idle group is copied at full speed. Confined to the backup's thread.
  */
 final class BackupThrottle implements BackupProgress {
-    /** Keeps the node's shutdown prompt. */
+    /** The longest pause, which is short so that it does not delay the node's shutdown. */
     private static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final BackupProgress next;

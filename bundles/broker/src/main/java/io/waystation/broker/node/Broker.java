@@ -51,13 +51,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One group on its port: store, engine, sessions and server put together. Made running; {@link
- * #close} ends it. Methods may be called from any thread but an I/O thread.
+ * Serves one broker group on its port by wiring together the store, engine, client sessions and
+ * server. The constructor starts it and {@link #close} stops it. Thread-safe, but must not be
+ * called from an I/O thread.
  */
 public final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final int EXECUTOR_TASKS_MAX = 1 << 16;
-    private static final long STOP_LIMIT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STOP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long PULL_TICK_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_TICK_NS = TimeUnit.SECONDS.toNanos(Traffic.TICK_S);
@@ -78,7 +79,7 @@ public final class Broker implements AutoCloseable {
     private final GroupStrategies strategies;
 
     /** Null when the group has one replica. */
-    private final @Nullable ReplicaHome home;
+    private final @Nullable ReplicaResources home;
 
     private final MastershipHandOver handOver;
     private final DamageAlarm damageAlarm;
@@ -89,10 +90,11 @@ public final class Broker implements AutoCloseable {
     private volatile boolean isStopping;
 
     /**
-     * Opens the port and the store. Answers 14 until a strategy is {@linkplain #attach attached}.
+     * Opens the port and the store. The broker responds with {@code SERVICE_NOT_AVAILABLE} until a
+     * strategy is {@linkplain #attach attached}.
      *
-     * @throws WaystationException when the port is taken or the store cannot be opened; nothing
-     *     stays open
+     * @throws WaystationException if the port is in use or the store cannot be opened; nothing is
+     *     left open
      */
     public Broker(BrokerOptions options, NodeServices node) {
         this.options = options;
@@ -103,11 +105,11 @@ public final class Broker implements AutoCloseable {
         GroupStore opened = null;
         List<SerialExecutor> started = List.of();
         try {
-            StoreCopies.settle(node.stores(), options.group(), options.folder());
+            StoreCopies.installPending(node.stores(), options.group(), options.directory());
             boolean isRestored =
-                    RestoredStore.complete(node.stores(), options.group(), options.folder());
-            RecoveredStore.complete(node.stores(), options.group(), options.folder());
-            opened = node.stores().open(options.group(), options.folder());
+                    RestoredStore.complete(node.stores(), options.group(), options.directory());
+            RecoveredStore.complete(node.stores(), options.group(), options.directory());
+            opened = node.stores().open(options.group(), options.directory());
             HostAddress storeHost = port.storeHost();
             store = opened;
             executor = environment.executor(name, EXECUTOR_TASKS_MAX);
@@ -139,9 +141,9 @@ public final class Broker implements AutoCloseable {
             requests =
                     services.handler(new JmsProcessor(jms, jmsHome, node.access(), options.zone()));
             home =
-                    options.replicas().isAlone()
+                    options.replicas().isStandalone()
                             ? null
-                            : new ReplicaHome(options, node, engine, store);
+                            : new ReplicaResources(options, node, engine, store);
             handOver = new MastershipHandOver(engine, clock, home);
             damageAlarm = new DamageAlarm(options.node(), store, engine.alarms(), home == null);
             damageAlarm.update();
@@ -156,7 +158,7 @@ public final class Broker implements AutoCloseable {
                                     options.members().size() == 1
                                             && node.environment().features().isRejoining());
             port.vip().open();
-            executor.execute(automaticTopics::look);
+            executor.execute(automaticTopics::poll);
             routes.start(executor);
             timers.schedule(PULL_TICK_NS, this::tickPulls);
             timers.schedule(SLOW_TICK_NS, this::tickSlowly);
@@ -171,26 +173,27 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * A strategy is there from now on, in the place of one of the same name: takes part by it when
-     * it is the group's.
+     * Registers a strategy, replacing any with the same name. If the group uses this strategy, the
+     * replica starts replicating with it.
      */
     public void attach(ReplicationStrategy strategy) {
         strategies.add(strategy);
     }
 
     /**
-     * Calls back once, on a thread of its own, when this replica has done its part so that the
-     * group can be written to: a group of one is, and one of several has a strategy here. To be set
-     * before a strategy is attached.
+     * Sets a callback that runs once, on the timer thread, when this replica is ready: a standalone
+     * replica accepts writes, and a member of a replicated group has become master or slave. Must
+     * be called before a strategy is attached.
      */
     public void whenReady(Runnable callback) {
         whenReady = callback;
     }
 
     /**
-     * Calls back once, on a thread of the group, when this replica's data is to be replaced: a copy
-     * of another's takes its place when this is closed and another broker made. To be set before a
-     * strategy is attached; without it no data is ever replaced.
+     * Sets a callback that runs once, on one of the group's threads, when a copy of another
+     * replica's store is ready. The copy replaces this replica's store after this broker is closed
+     * and a new one is opened. Must be called before a strategy is attached. Without a callback,
+     * the store is never replaced.
      */
     public void whenRebuilt(Runnable callback) {
         if (home != null) {
@@ -199,9 +202,9 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * A strategy goes. When it is the group's another replica in sync becomes master, if there is
-     * one; here writing is refused until one comes, reading goes on. Blocks, for some seconds at
-     * most.
+     * Unregisters a strategy. If the group uses it, mastership is handed over to another in-sync
+     * replica if possible, and this replica serves reads but rejects writes until the strategy is
+     * attached again. Blocks for a few seconds at most.
      */
     public void detach(ReplicationStrategy strategy) {
         boolean isUsed = strategies.isUsed(strategy);
@@ -212,14 +215,15 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** Whether a strategy writes the group's log. */
+    /** Returns whether the group currently uses the given strategy. */
     boolean uses(ReplicationStrategy strategy) {
         return strategies.isUsed(strategy);
     }
 
     /**
-     * As master, asks that another replica in sync becomes it; {@link #detach} and {@link #close}
-     * wait for that. Until then this one serves: what clients send is taken here or there.
+     * Starts handing mastership over to another in-sync replica, if this one is the master. {@link
+     * #detach} and {@link #close} wait for the handover. This replica keeps serving until then, so
+     * sends are accepted by either the old or the new master.
      */
     public void beginHandOver() {
         handOver.begin();
@@ -229,7 +233,7 @@ public final class Broker implements AutoCloseable {
         return new OpenReplica(engine, store, endpoint());
     }
 
-    /** As {@link GroupStore#isSafeToReopen}. */
+    /** Returns whether the store may be reopened; see {@link GroupStore#isSafeToReopen}. */
     boolean isSafeToReopen() {
         return store.isSafeToReopen();
     }
@@ -248,14 +252,18 @@ public final class Broker implements AutoCloseable {
         return new ReplicaMaintenance(options, engine, store, clock, home);
     }
 
-    /** {@code host:port} that clients are given, with the port that was really opened. */
+    /**
+     * Returns the {@code host:port} advertised to clients, based on the port that was actually
+     * bound.
+     */
     public String endpoint() {
         return port.endpoint();
     }
 
     /**
-     * Hands mastership over if it can, takes no more requests, answers what is under way, and
-     * closes the store: what was acknowledged is durable. Blocks, for some seconds at most.
+     * Hands over mastership if possible, stops accepting requests, completes those in flight, and
+     * closes the store. All acknowledged writes are durable afterwards. Blocks for a few seconds at
+     * most.
      */
     @Override
     public void close() {
@@ -268,7 +276,7 @@ public final class Broker implements AutoCloseable {
                     routes.withdraw();
                     stopped.countDown();
                 });
-        if (!await(stopped, STOP_LIMIT_NS)) {
+        if (!await(stopped, STOP_TIMEOUT_NS)) {
             LOG.error("Group {} did not stop in time", options.group());
         }
         if (home != null) {
@@ -287,9 +295,9 @@ public final class Broker implements AutoCloseable {
         LOG.info("Broker of group {} is closed", options.group());
     }
 
-    static boolean await(CountDownLatch done, long limitNs) {
+    static boolean await(CountDownLatch done, long timeoutNs) {
         try {
-            return done.await(limitNs, TimeUnit.NANOSECONDS);
+            return done.await(timeoutNs, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -307,7 +315,7 @@ public final class Broker implements AutoCloseable {
                 options.topics(),
                 options.retention(),
                 options.pending(),
-                () -> ReplicaDisks.usageOf(options.folder()));
+                () -> ReplicaDisks.usageOf(options.directory()));
     }
 
     private void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
@@ -346,7 +354,7 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** What the engine tells, on the group's executor. */
+    /** Handles the engine's events. Runs on the group's executor. */
     private final class Events implements GroupEvents {
         @Override
         public void onMaster(Term term) {
@@ -355,7 +363,7 @@ public final class Broker implements AutoCloseable {
             LOG.info("Master of group {} in term {}", options.group(), term);
             if (home != null) {
                 services.elected();
-                home.serves(term);
+                home.reportServing(term);
             }
             jms.start();
             jmsHome.start(term);
@@ -384,7 +392,7 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onSlave(Term term) {
-            handOver.follows();
+            handOver.onSlave();
             if (home != null) {
                 routes.slave(term);
                 ready();
@@ -414,16 +422,16 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
-        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
-            automaticTopics.deleted(gone);
-            services.sessions().addedQueues().topicsChanged(changed, gone);
-            routes.topics(changed, gone);
-            gone.forEach(topic -> services.traffic().forget(topic.name()));
+        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
+            automaticTopics.deleted(deleted);
+            services.sessions().addedQueues().topicsChanged(changed, deleted);
+            routes.topics(changed, deleted);
+            deleted.forEach(topic -> services.traffic().forget(topic.name()));
         }
 
         @Override
         public boolean mayMake(String topic) {
-            return automaticTopics.mayBe(topic);
+            return automaticTopics.mayAutoCreate(topic);
         }
 
         @Override
@@ -433,7 +441,7 @@ public final class Broker implements AutoCloseable {
 
         @Override
         public void onTransactionCheck(TransactionCheck check) {
-            services.transactions().ask(check);
+            services.transactions().sendCheck(check);
         }
 
         @Override

@@ -43,9 +43,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs the brokers of a node that has the role, one for each group of which it has a replica: takes
- * their configuration, the store, the routes, the ways to the other nodes and to the controller,
- * what clients may do, and whatever replication strategies come and go.
+ * The OSGi component that runs a node's brokers, one for each group that has a replica on the node.
+ * It supplies them with their configuration and with the store, route, transport, controller and
+ * access-control services, and tracks replication strategies as they are installed and removed.
  */
 @Component(
         service = {},
@@ -55,10 +55,13 @@ import java.util.stream.Stream;
 public final class BrokerComponent {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerComponent.class);
 
-    /** Of a node that waits for its first replica. */
+    /** The endpoint that a node reports while it hosts no replica. */
     private static final String NO_GROUP = "none";
 
-    /** Leaves the disks to recovery and clients after a start. */
+    /**
+     * The delay before the first scrub, which leaves the disks to recovery and clients after
+     * startup.
+     */
     private static final long SCRUB_IDLE_MS = 60_000;
 
     private final NodeThreads threads = new NodeThreads();
@@ -76,7 +79,9 @@ public final class BrokerComponent {
     private boolean isClosed;
 
     /**
-     * @throws io.waystation.spi.WaystationException when a port or a store cannot be opened
+     * Opens the node's brokers and registers their services.
+     *
+     * @throws io.waystation.spi.WaystationException if a port or a store cannot be opened
      */
     @Activate
     public BrokerComponent(
@@ -162,7 +167,10 @@ public final class BrokerComponent {
                 Set.copyOf(List.of(protection.dr_groups())));
     }
 
-    /** Says that all groups have done their part: what the launcher waits for. */
+    /**
+     * Registers the readiness service that the launcher waits for. Called when all groups are
+     * ready.
+     */
     private synchronized void ready(List<String> endpoints) {
         if (isClosed) {
             return;
@@ -195,7 +203,7 @@ public final class BrokerComponent {
         }
     }
 
-    /** A strategy has come; those groups take it that have it. */
+    /** Attaches a newly available strategy to the groups that use it. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -205,9 +213,9 @@ public final class BrokerComponent {
         groups.attach(strategy);
     }
 
-    /** A strategy goes; what is under way is answered with a retryable error. */
+    /** Detaches a strategy that is being removed. In-flight writes fail with a retryable error. */
     public void unbindStrategy(ReplicationStrategy strategy) {
-        // Where the whole node stops there is nothing to warn of.
+        // Removing a strategy is normal during node shutdown, so do not log a warning then.
         boolean isStopping = context.getBundle(0).getState() == Bundle.STOPPING;
         LOG.atLevel(isStopping ? Level.INFO : Level.WARN)
                 .log(

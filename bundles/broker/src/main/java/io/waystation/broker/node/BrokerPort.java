@@ -17,19 +17,22 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * The port of one group.
+ * The listening sockets of one broker group.
  *
- * @param advertisedHost under which clients reach it
+ * @param advertisedHost the host name or address that clients connect to
  */
 record BrokerPort(
         RemotingServer server, VipPort vip, String advertisedHost, GroupTopology topology) {
-    /** Above what flow control lets pulls queue, so that heartbeats and sends are still read. */
+    /**
+     * The write buffer's high-water mark. It exceeds what flow control lets pull responses queue,
+     * so that heartbeats and sends are still read.
+     */
     private static final int WRITE_HIGH_BYTES = 16 << 20;
 
     /**
-     * Opens it.
+     * Binds the group's main port.
      *
-     * @throws WaystationException ({@code ERROR}) when it is taken
+     * @throws WaystationException ({@code ERROR}) if the port is in use
      */
     static BrokerPort open(
             BrokerOptions options, IoThreads threads, RequestHandler handler, TlsOptions tls) {
@@ -59,7 +62,10 @@ record BrokerPort(
         }
     }
 
-    /** {@code host:port} that clients are given, with the port that was really opened. */
+    /**
+     * Returns the {@code host:port} advertised to clients, based on the port that was actually
+     * bound.
+     */
     String endpoint() {
         return advertisedHost + ":" + advertisedPort();
     }
@@ -68,7 +74,9 @@ record BrokerPort(
         return topology.advertisedPort(server.address().getPort());
     }
 
-    /** The same as messages carry it. */
+    /**
+     * Returns the advertised address in the resolved form that messages carry as their store host.
+     */
     HostAddress storeHost() {
         try {
             return HostAddress.of(

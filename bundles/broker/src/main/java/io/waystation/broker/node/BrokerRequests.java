@@ -33,7 +33,7 @@ import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
-/** Which request goes where. On I/O threads. */
+/** Dispatches each client request to its processor. Runs on I/O threads. */
 final class BrokerRequests implements RequestHandler {
     private final String group;
     private final SendProcessor sends;
@@ -50,7 +50,7 @@ final class BrokerRequests implements RequestHandler {
     private final PopProcessor pops;
     private final AssignmentProcessor assignments;
     private final BacklogProcessor backlogs;
-    private final OffsetResetProcessor moves;
+    private final OffsetResetProcessor offsetResets;
     private final MemberProcessor members;
     private final ReplyProcessor replies;
     private final RuntimeProcessor runtime;
@@ -82,7 +82,7 @@ final class BrokerRequests implements RequestHandler {
         this.settings = new SettingsProcessor(context);
         this.backlogs = new BacklogProcessor(context, sessions);
         this.statistics = new StatisticsProcessor(context, sessions, backlogs);
-        this.moves = new OffsetResetProcessor(context, sessions);
+        this.offsetResets = new OffsetResetProcessor(context, sessions);
         this.members = new MemberProcessor(context, sessions);
         this.replies = new ReplyProcessor(context, sessions);
         this.runtime = new RuntimeProcessor(context);
@@ -113,14 +113,17 @@ final class BrokerRequests implements RequestHandler {
             }
         } catch (WireException e) {
             if (e.responseCode() == ResponseCode.INVALID_PARAMETER) {
-                // Bad input, which is worth a line in the log: the server writes it.
+                // Rethrow invalid input, so that the server logs it.
                 throw e;
             }
             channel.respond(request.response(e.responseCode(), String.valueOf(e.getMessage())));
         }
     }
 
-    /** The VIP port of one group can be the main port of another. */
+    /**
+     * Returns whether the request is addressed to another broker group. This can happen because the
+     * VIP port of one group can be the main port of another.
+     */
     private boolean namesAnotherGroup(RemotingCommand request) {
         // The short send header calls the field "n".
         String named = request.optionalText(request.has("n") ? "n" : "bname", "");
@@ -161,12 +164,15 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.CHANGE_MESSAGE_INVISIBLETIME -> pops.changeInvisible(channel, request);
             case RequestCode.QUERY_ASSIGNMENT -> assignments.query(channel, request);
             case RequestCode.SET_MESSAGE_REQUEST_MODE -> assignments.setMode(channel, request);
-            default -> configure(channel, request);
+            default -> dispatchConfiguration(channel, request);
         }
     }
 
-    /** What tools set. */
-    private void configure(RemotingChannel channel, RemotingCommand request) {
+    /**
+     * Dispatches the administrative requests that manage topics, consumer groups, offsets and
+     * broker settings.
+     */
+    private void dispatchConfiguration(RemotingChannel channel, RemotingCommand request) {
         switch (request.code()) {
             case RequestCode.UPDATE_AND_CREATE_TOPIC -> settings.putTopic(channel, request);
             case RequestCode.UPDATE_AND_CREATE_TOPIC_LIST -> settings.putTopics(channel, request);
@@ -185,18 +191,18 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.GET_BROKER_CONFIG -> runtime.config(channel, request);
             case RequestCode.UPDATE_BROKER_CONFIG -> runtime.refuseConfig(channel, request);
             case RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, RequestCode.CLEAN_UNUSED_TOPIC ->
-                    // The store leaves nothing of the kind behind.
+                    // The store leaves no expired queues or unused topics to clean up.
                     channel.respond(request.response(ResponseCode.SUCCESS));
             case WaystationRequestCode.CONTROL_RETENTION -> retention.handle(channel, request);
             case RequestCode.DELETE_EXPIRED_COMMITLOG -> runtime.trim(channel, request);
-            case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> moves.reset(channel, request);
-            case RequestCode.CLONE_GROUP_OFFSET -> moves.copy(channel, request);
-            default -> show(channel, request);
+            case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> offsetResets.reset(channel, request);
+            case RequestCode.CLONE_GROUP_OFFSET -> offsetResets.copy(channel, request);
+            default -> dispatchQuery(channel, request);
         }
     }
 
-    /** What tools look at. */
-    private void show(RemotingChannel channel, RemotingCommand request) {
+    /** Dispatches the administrative requests for status, statistics and diagnostics. */
+    private void dispatchQuery(RemotingChannel channel, RemotingCommand request) {
         switch (request.code()) {
             case RequestCode.GET_BROKER_RUNTIME_INFO -> runtime.runtime(channel, request);
             case RequestCode.GET_BROKER_HA_STATUS -> replication.status(channel, request);

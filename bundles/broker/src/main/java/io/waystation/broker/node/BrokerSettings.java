@@ -1,6 +1,9 @@
 package io.waystation.broker.node;
 
-/** Configuration of a node's brokers; DS turns {@code _} into {@code .}. */
+/**
+ * The configuration of a node's brokers. Declarative Services maps {@code _} in a method name to
+ * {@code .} in the settings key.
+ */
 public @interface BrokerSettings {
     String node_id();
 
@@ -14,7 +17,7 @@ public @interface BrokerSettings {
 
     String advertised_address();
 
-    /** Absolute path. */
+    /** Returns the absolute path of the node's data directory. */
     String data_folder();
 
     String broker_group();

@@ -33,7 +33,7 @@ final class ClientServices implements AutoCloseable {
     private final NodeServices node;
     private final BrokerContext context;
     private final Sessions sessions;
-    private final SendDeduplicator resends;
+    private final SendDeduplicator deduplicator;
     private final SendForwarder forwarder;
     private final Traffic traffic;
     private final SeenClients clients;
@@ -72,7 +72,7 @@ final class ClientServices implements AutoCloseable {
         pops = new PopProcessor(context, sessions);
         redelivery = new PopRedelivery(context);
         transactions = new TransactionProcessor(context, sessions);
-        resends = new SendDeduplicator(engine, storeHost, clock);
+        deduplicator = new SendDeduplicator(engine, storeHost, clock);
         forwarder =
                 new SendForwarder(options, node.routes(), engine, clock, timers, node.newClient());
     }
@@ -86,7 +86,7 @@ final class ClientServices implements AutoCloseable {
                 new BrokerRequests(
                         context,
                         sessions,
-                        new SendProcessor(context, sessions, resends, forwarder),
+                        new SendProcessor(context, sessions, deduplicator, forwarder),
                         pulls,
                         pops,
                         transactions,
@@ -122,15 +122,18 @@ final class ClientServices implements AutoCloseable {
         return transactions;
     }
 
-    /** Prepares for the clients of the previous master. */
+    /**
+     * Prepares for clients that reconnect from the previous master. Called when this replica is
+     * elected.
+     */
     void elected() {
         sessions.elected();
-        resends.elected();
+        deduplicator.elected();
     }
 
     /** Completes the long polls that have timed out or can now be served. */
     void expireRequests() {
-        sessions.lookAtZones();
+        sessions.refreshZones();
         pulls.expire();
         pops.expire();
     }

@@ -29,7 +29,10 @@ final class GroupLayout {
     private final ClusterTopology topology;
     private final ClusterFeatures features;
 
-    /** The groups of the settings, in order. A standalone group has no members. */
+    /**
+     * The members of each group in the node's settings, in the configured order. A standalone group
+     * has no members.
+     */
     private final Map<GroupName, List<NodeId>> configured = new LinkedHashMap<>();
 
     GroupLayout(BrokerSettings settings, ClusterTopology topology, ClusterFeatures features) {
@@ -136,7 +139,8 @@ final class GroupLayout {
 
         @Override
         public List<GroupName> clusterGroups() {
-            // At level 1 the first group only tells JMS clients that the upgrade is not finalized.
+            // At feature level 1, the first group only reports to JMS clients that the upgrade is
+            // not finalized.
             if (!hasController() || !features.isEnabled(FeatureLevel.V2)) {
                 return groups();
             }
@@ -172,8 +176,8 @@ final class GroupLayout {
             if (!features.isEnabled(FeatureLevel.V2)) {
                 return false;
             }
-            // An upgraded installation was laid out without this port. Another one on the same
-            // host may use it, and may start later.
+            // An installation upgraded from the first release did not reserve the VIP port. Another
+            // node on the same host may use that port, and may start later.
             return settings.broker_vipChannel().equals("auto")
                     ? !features.isUpgradedFromFirstRelease() && haveAllNodesRegistered()
                     : Boolean.parseBoolean(settings.broker_vipChannel());

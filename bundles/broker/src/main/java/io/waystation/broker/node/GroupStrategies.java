@@ -16,67 +16,82 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** The strategies that this node has; one of them writes the group's log. Thread-safe. */
+/**
+ * Tracks the replication strategies installed on this node, and attaches the one that the group
+ * uses to its engine. Thread-safe.
+ */
 final class GroupStrategies {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStrategies.class);
     private static final long REJOIN_POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Map<String, ReplicationStrategy> there = new ConcurrentHashMap<>();
+    private final Map<String, ReplicationStrategy> installed = new ConcurrentHashMap<>();
     private final GroupName group;
-    private final String first;
+    private final String initialStrategy;
     private final GroupEngine engine;
     private final SerialExecutor executor;
     private final Function<String, ReplicaPorts> ports;
     private final BooleanSupplier mayHaveGrown;
 
     /**
-     * @param first name of the one with which the group begins
-     * @param executor the group's
-     * @param ports for each life of the replica, by a strategy
-     * @param mayHaveGrown whether this node has lost its data and knows no other member yet
+     * Creates an empty registry.
+     *
+     * @param initialStrategy the name of the group's initial strategy
+     * @param executor the group's executor
+     * @param ports creates the ports for a new incarnation of the replica, given the strategy's
+     *     name
+     * @param mayHaveGrown tests whether this node has lost its data and has not yet learned of
+     *     other members
      */
     GroupStrategies(
             GroupName group,
-            String first,
+            String initialStrategy,
             GroupEngine engine,
             SerialExecutor executor,
             Function<String, ReplicaPorts> ports,
             BooleanSupplier mayHaveGrown) {
         this.group = group;
-        this.first = first;
+        this.initialStrategy = initialStrategy;
         this.engine = engine;
         this.executor = executor;
         this.ports = ports;
         this.mayHaveGrown = mayHaveGrown;
     }
 
-    /** Of the one that writes the group's log. */
+    /** Returns the name of the strategy that the group currently uses. */
     String name() {
-        return engine.strategy(first);
+        return engine.strategy(initialStrategy);
     }
 
-    /** An empty name is that of the first one. */
+    /**
+     * Returns the installed strategy with the given name, or null. An empty name means the initial
+     * strategy.
+     */
     @Nullable ReplicationStrategy find(String name) {
-        return there.get(name.isEmpty() ? first : name);
+        return installed.get(name.isEmpty() ? initialStrategy : name);
     }
 
     boolean isUsed(ReplicationStrategy strategy) {
         return find(name()) == strategy;
     }
 
-    /** One is there, in the place of one of the same name. */
+    /**
+     * Registers a strategy, replacing any with the same name, and attaches it if the group uses it.
+     */
     void add(ReplicationStrategy strategy) {
-        there.put(strategy.name(), strategy);
-        executor.execute(() -> takePart(strategy));
+        installed.put(strategy.name(), strategy);
+        executor.execute(() -> attachIfCurrent(strategy));
     }
 
     void remove(ReplicationStrategy strategy) {
-        there.remove(strategy.name(), strategy);
+        installed.remove(strategy.name(), strategy);
     }
 
-    /** Another one writes the log from now on. */
+    /**
+     * Attaches the strategy to which the group has switched, or logs an error if it is not
+     * installed.
+     */
     void changed(String name) {
-        ReplicationStrategy next = there.get(name);
+        ReplicationStrategy next = installed.get(name);
         if (next == null) {
             LOG.error(
                     "Group {} needs strategy {}, which is not installed: add its plugin",
@@ -84,17 +99,21 @@ final class GroupStrategies {
                     name);
         } else {
             LOG.info("Group {} now uses replication strategy {}", group, name);
-            takePart(next);
+            attachIfCurrent(next);
         }
     }
 
-    /** In the order of the executor: each life of the replica ends the ports of the one before. */
-    private void takePart(ReplicationStrategy strategy) {
+    /**
+     * Attaches a strategy if the group uses it. Must run on the executor, because each new
+     * incarnation of the replica closes the ports of the previous one.
+     */
+    private void attachIfCurrent(ReplicationStrategy strategy) {
         if (!strategy.name().equals(name())) {
             return;
         }
         if (strategy.isSelfElected() && mayHaveGrown.getAsBoolean()) {
-            // The replica would elect itself, whatever the controller has decided since.
+            // Wait for the membership: the replica would otherwise elect itself, even if the
+            // controller has since added replicas.
             executor.schedule(REJOIN_POLL_NS, () -> retry(strategy));
         } else {
             engine.attach(strategy, ports.apply(strategy.name()));
@@ -102,8 +121,8 @@ final class GroupStrategies {
     }
 
     private void retry(ReplicationStrategy strategy) {
-        if (there.get(strategy.name()) == strategy) {
-            takePart(strategy);
+        if (installed.get(strategy.name()) == strategy) {
+            attachIfCurrent(strategy);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.remoting.BrokerOptions;
-import io.waystation.broker.replica.PlacementFolder;
+import io.waystation.broker.replica.PlacementStore;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.site.HostedSite;
 import io.waystation.spi.WaystationException;
@@ -25,15 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A group of this node through the lives of its broker: when the replica's data is replaced or the
- * group has failed, the broker is closed and a new one opened on the same port. Methods may be
- * called from any thread but an I/O thread.
+ * Supervises one group's {@link Broker} on this node. When the replica's store is replaced or the
+ * group fails, it closes the broker and opens a new one on the same port. Thread-safe, but must not
+ * be called from an I/O thread.
  */
 public final class HostedGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
     private static final long DELAY_S_MAX = 30;
 
-    /** After so long without a failure, the next restart is quick again. */
+    /** The time without a failure after which the restart backoff is reset. */
     private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(5);
 
     private static final int TASKS_MAX = 16;
@@ -50,16 +50,16 @@ public final class HostedGroup implements AutoCloseable {
     private volatile Runnable healthListener = () -> {};
     private volatile @Nullable String stopReason;
 
-    // Confined to the executor.
+    // The restart backoff state is confined to the executor.
     private long delayS;
     private long failedNs;
 
     /**
      * Opens the group's broker.
      *
-     * @param whenReady see {@link Broker#whenReady}; given where clients find it. Called for each
-     *     broker
-     * @throws io.waystation.spi.WaystationException as {@link Broker} does
+     * @param whenReady receives the group's endpoint each time a broker becomes ready; see {@link
+     *     Broker#whenReady}
+     * @throws io.waystation.spi.WaystationException if the port or the store cannot be opened
      */
     public HostedGroup(BrokerOptions options, NodeServices node, Consumer<String> whenReady) {
         this.options = options;
@@ -70,7 +70,7 @@ public final class HostedGroup implements AutoCloseable {
                         new HostedSite.Options(
                                 options.group(),
                                 () -> options.withCurrentMembers().members(),
-                                options.folder(),
+                                options.directory(),
                                 options.replicas().quarantineBytesMax()),
                         node.stores(),
                         node.environment().features(),
@@ -95,7 +95,7 @@ public final class HostedGroup implements AutoCloseable {
                 broker = open();
                 return;
             } catch (StoreDamagedException e) {
-                if (options.replicas().isAlone()) {
+                if (options.replicas().isStandalone()) {
                     throw StoreRecovery.explain(options, e);
                 }
                 reportDamage(e);
@@ -115,7 +115,7 @@ public final class HostedGroup implements AutoCloseable {
         report(reason);
     }
 
-    /** Returns this replica as a DR link sees it. */
+    /** Returns the disaster-recovery link's view of this replica. */
     public SiteGroup site() {
         return site;
     }
@@ -125,7 +125,7 @@ public final class HostedGroup implements AutoCloseable {
         return stopReason;
     }
 
-    /** Sets who is notified, on any thread, when {@link #stopReason} changes. */
+    /** Sets the listener that is called, on any thread, when {@link #stopReason} changes. */
     void onHealthChange(Runnable listener) {
         healthListener = listener;
     }
@@ -134,7 +134,10 @@ public final class HostedGroup implements AutoCloseable {
         return options;
     }
 
-    /** Null while its data is replaced. */
+    /**
+     * Returns the current broker, or null while it is closed, for example while its store is being
+     * replaced.
+     */
     public synchronized @Nullable Broker broker() {
         return broker;
     }
@@ -144,7 +147,9 @@ public final class HostedGroup implements AutoCloseable {
         return Optional.ofNullable(broker).map(open -> open.replica().engine());
     }
 
-    /** As {@link Broker#attach}. */
+    /**
+     * Registers a strategy with the current broker and all later ones; see {@link Broker#attach}.
+     */
     public synchronized void attach(ReplicationStrategy next) {
         strategies.add(next);
         if (broker != null) {
@@ -152,29 +157,31 @@ public final class HostedGroup implements AutoCloseable {
         }
     }
 
-    /** As {@link Broker#beginHandOver}. */
+    /** Starts a mastership handover if a broker is open; see {@link Broker#beginHandOver}. */
     public void beginHandOver() {
-        Broker now = broker();
-        if (now != null) {
-            now.beginHandOver();
+        Broker current = broker();
+        if (current != null) {
+            current.beginHandOver();
         }
     }
 
-    /** As {@link Broker#uses}. */
+    /** Returns whether a broker is open and uses the given strategy. */
     boolean uses(ReplicationStrategy strategy) {
-        Broker now = broker();
-        return now != null && now.uses(strategy);
+        Broker current = broker();
+        return current != null && current.uses(strategy);
     }
 
-    /** As {@link Broker#detach}. */
-    public synchronized void detach(ReplicationStrategy gone) {
-        strategies.remove(gone);
+    /** Unregisters a strategy; see {@link Broker#detach}. */
+    public synchronized void detach(ReplicationStrategy removed) {
+        strategies.remove(removed);
         if (broker != null) {
-            broker.detach(gone);
+            broker.detach(removed);
         }
     }
 
-    /** As {@link Broker#close}; also waits for data that is being replaced. */
+    /**
+     * Waits for a store replacement in progress, and closes the broker; see {@link Broker#close}.
+     */
     @Override
     public void close() {
         Broker last;
@@ -194,7 +201,7 @@ public final class HostedGroup implements AutoCloseable {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
         site.opened(opened.replica());
-        RestoredStore.holdRetention(opened.replica().engine().trimHolds(), options.folder());
+        RestoredStore.holdRetention(opened.replica().engine().trimHolds(), options.directory());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
         var unused =
                 opened.failure()
@@ -215,10 +222,10 @@ public final class HostedGroup implements AutoCloseable {
             return;
         }
         StoreDamage damage = stopped.replica().store().damage().orElse(null);
-        if (damage == null || options.replicas().isAlone()) {
+        if (damage == null || options.replicas().isStandalone()) {
             retry(this::replace);
         } else if (stopped == broker()) {
-            // A restart would meet the same damage again.
+            // A restart would hit the same corruption, so start store recovery instead.
             closeAnd(() -> recovery.begin(options, damage.problem()));
         }
     }
@@ -273,7 +280,7 @@ public final class HostedGroup implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.error("Group {} did not close cleanly", options.group(), e);
             }
-            // Closing flushes once more.
+            // Check after closing, because closing performs a final fsync that may fail.
             if (mayReopen(old)) {
                 next.run();
             }
@@ -283,12 +290,12 @@ public final class HostedGroup implements AutoCloseable {
     private void reopen() {
         try {
             Broker next = open();
-            if (!use(next)) {
+            if (!install(next)) {
                 close(next);
             }
         } catch (StoreDamagedException e) {
             reportDamage(e);
-            if (options.replicas().isAlone()) {
+            if (options.replicas().isStandalone()) {
                 retry(this::reopen);
             } else {
                 recovery.begin(options, String.valueOf(e.getMessage()));
@@ -300,8 +307,11 @@ public final class HostedGroup implements AutoCloseable {
         }
     }
 
-    /** False when nobody is wanted any more. */
-    private synchronized boolean use(Broker next) {
+    /**
+     * Makes a new broker the current one and attaches the strategies. Returns false if this group
+     * has been closed.
+     */
+    private synchronized boolean install(Broker next) {
         if (isClosed) {
             return false;
         }
@@ -332,8 +342,8 @@ public final class HostedGroup implements AutoCloseable {
         private void adoptCurrentMembers() {
             BrokerOptions current = options.withCurrentMembers();
             if (!Set.copyOf(current.members()).equals(Set.copyOf(options.members()))) {
-                new PlacementFolder(current.folder().resolve("..").normalize())
-                        .keep(current.group(), current.members());
+                new PlacementStore(current.directory().resolve("..").normalize())
+                        .save(current.group(), current.members());
                 options = current;
             }
         }

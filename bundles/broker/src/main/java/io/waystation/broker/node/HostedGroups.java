@@ -3,7 +3,7 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.DelayLevels;
-import io.waystation.broker.replica.PlacementFolder;
+import io.waystation.broker.replica.PlacementStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/** Which groups a node has a replica of, and the options of each. */
+/** Derives from the settings which groups have a replica on this node, and the options of each. */
 final class HostedGroups {
 
     private final BrokerSettings settings;
@@ -38,25 +38,26 @@ final class HostedGroups {
         return new NodeId(settings.node_id());
     }
 
-    /** Of the data of all groups. */
-    Path folder() {
+    /** Returns the directory that contains the stores of all groups. */
+    Path directory() {
         return Path.of(settings.data_folder()).resolve("groups");
     }
 
     /**
-     * In the order of the configuration.
+     * Returns the options of all replicas on this node, in the configured order.
      *
-     * @param changed what holds instead of the configuration's members
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) when it makes no sense
+     * @param placements the stored placements, which override the configured members
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the configuration is invalid
      */
-    List<BrokerOptions> all(PlacementFolder changed) {
+    List<BrokerOptions> all(PlacementStore placements) {
         List<BrokerOptions> hosted = new ArrayList<>();
         for (GroupName group : layout.groups()) {
             Optional<List<NodeId>> configured = layout.configuredMembers(group);
             if (configured.filter(List::isEmpty).isPresent()) {
                 hosted.add(options(group, List.of()));
             } else {
-                changed.members(group)
+                placements
+                        .members(group)
                         .or(() -> configured)
                         .filter(members -> members.contains(self()))
                         .ifPresent(members -> hosted.add(options(group, members)));
@@ -83,7 +84,10 @@ final class HostedGroups {
                 settings.store_flush().equals("sync"));
     }
 
-    /** Members change, and nodes join: what stays, and differs from the others', is the name. */
+    /**
+     * Returns this node's broker id as a slave. It is a hash of the node id, which is unique and
+     * stays stable when the membership changes.
+     */
     private long slaveId() {
         CRC32C hash = new CRC32C();
         hash.update(settings.node_id().getBytes(StandardCharsets.UTF_8));
@@ -100,7 +104,7 @@ final class HostedGroups {
                 group,
                 new InetSocketAddress(bind, port),
                 advertised.isEmpty() ? bind : advertised,
-                folder().resolve(group.value()),
+                directory().resolve(group.value()),
                 layout.initialStrategy(group),
                 replicas,
                 new GroupSetup.Topics(

@@ -35,7 +35,10 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
         return engines().flatMap(engine -> engine.control().diskActivities().stream()).toList();
     }
 
-    /** Only masters are watched: a slave's thread may copy a large tail to the quarantine. */
+    /**
+     * Returns the executors of the masters. Slaves are not monitored, because a slave's thread may
+     * block while it copies a large tail to the quarantine.
+     */
     @Override
     public Map<String, SerialExecutor> executors() {
         Map<String, SerialExecutor> executors = new HashMap<>();
@@ -53,7 +56,10 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
                 .collect(Collectors.toSet());
     }
 
-    /** Consoles find replicas by their routes, which stopped replicas and mirrors do not have. */
+    /**
+     * Returns the alarms of stopped replicas and mirrors. These publish no routes, so the console
+     * cannot query them directly.
+     */
     @Override
     public List<ReplicaAlarm> alarms() {
         List<ReplicaAlarm> alarms = new ArrayList<>();

@@ -11,70 +11,78 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Gives a group's mastership to another replica before this one stops. Any thread but I/O. */
+/**
+ * Transfers a group's mastership to another replica before this one stops. Thread-safe, but must
+ * not be called from an I/O thread.
+ */
 final class MastershipHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(MastershipHandOver.class);
 
-    /** More than a replica takes until it goes on as master when nobody takes over. */
-    private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(3);
+    /**
+     * The handover timeout. It exceeds the time after which a master resumes if no replica takes
+     * over.
+     */
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final GroupEngine engine;
     private final NodeClock clock;
 
     /** Null when the group has one replica. */
-    private final @Nullable ReplicaHome home;
+    private final @Nullable ReplicaResources home;
 
-    /** Null while none is under way. */
-    private volatile @Nullable Asked asked;
+    /** The handover in progress, or null if there is none. */
+    private volatile @Nullable Attempt attempt;
 
     /**
-     * @param untilNs monotonic; then nobody waits for it any more
+     * A handover in progress.
+     *
+     * @param deadlineNs the monotonic deadline for waiting
      */
-    private record Asked(CountDownLatch done, long untilNs) {}
+    private record Attempt(CountDownLatch done, long deadlineNs) {}
 
-    MastershipHandOver(GroupEngine engine, NodeClock clock, @Nullable ReplicaHome home) {
+    MastershipHandOver(GroupEngine engine, NodeClock clock, @Nullable ReplicaResources home) {
         this.engine = engine;
         this.clock = clock;
         this.home = home;
     }
 
     /**
-     * As master, asks that another replica in sync becomes it. Until then this one serves: what
-     * clients send is taken here or there.
+     * Requests that another in-sync replica becomes master, if this one is the master. This replica
+     * keeps serving until then, so sends are accepted by either the old or the new master.
      */
     void begin() {
         if (home == null
-                || asked != null
+                || attempt != null
                 || engine.status().role() != GroupStatus.Role.MASTER
                 || engine.status().inSync().size() < 2) {
             return;
         }
-        asked = new Asked(new CountDownLatch(1), clock.monotonicNs() + LIMIT_NS);
+        attempt = new Attempt(new CountDownLatch(1), clock.monotonicNs() + TIMEOUT_NS);
         if (!home.handOver()) {
-            asked = null;
+            attempt = null;
         }
     }
 
-    /** Begins unless it has, and waits until it is over; for some seconds at most. */
+    /** Starts a handover unless one is in progress, and waits for it for a few seconds at most. */
     void finish() {
         begin();
-        Asked begun = asked;
-        if (begun == null) {
+        Attempt current = attempt;
+        if (current == null) {
             return;
         }
-        if (Broker.await(begun.done, begun.untilNs - clock.monotonicNs())) {
+        if (Broker.await(current.done, current.deadlineNs - clock.monotonicNs())) {
             LOG.info("Group {} was handed over", engine.setup().group());
         } else {
             LOG.warn("Group {} was not handed over; an election follows", engine.setup().group());
         }
-        asked = null;
+        attempt = null;
     }
 
-    /** This replica follows another. */
-    void follows() {
-        Asked begun = asked;
-        if (begun != null && engine.status().master() != null) {
-            begun.done.countDown();
+    /** Completes the handover once this replica has become the slave of a known master. */
+    void onSlave() {
+        Attempt current = attempt;
+        if (current != null && engine.status().master() != null) {
+            current.done.countDown();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
-import io.waystation.broker.replica.PlacementFolder;
+import io.waystation.broker.replica.PlacementStore;
 import io.waystation.broker.replica.RetainedStore.Cause;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.spi.GroupName;
@@ -31,27 +31,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The groups of which this node has a replica: those of its settings, and what the controller has
- * changed about that since. Methods may be called from any thread but an I/O thread.
+ * Opens and closes this node's replicas according to its settings and the controller's placement
+ * decisions. Thread-safe, but must not be called from an I/O thread.
  */
 final class NodeGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeGroups.class);
 
-    /** Of what the controller tells; it tells again. */
+    /**
+     * The capacity of the task queue. A dropped placement is harmless, because the controller
+     * repeats it.
+     */
     private static final int TASKS_MAX = 1_000;
 
     /**
-     * How often on end it has to be said that a replica is not wanted: a voter may lead on for a
-     * second that others have replaced, and not know that the replica was added.
+     * The number of consecutive placements that must exclude this node before its replica is
+     * removed. A deposed controller leader may keep running for a second without having seen that
+     * the replica was added.
      */
-    private static final int TOLD_MIN = 4;
+    private static final int REMOVAL_NOTICES_MIN = 4;
 
-    private static final long ON_END_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REMOVAL_NOTICE_GAP_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private static final long TOPOLOGY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * The replicas of a group change their port this far apart, so that the group stays writable.
+     * The interval between the port changes of a group's replicas, which keeps the group writable.
      */
     private static final long PORT_MOVE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -60,44 +64,44 @@ final class NodeGroups implements AutoCloseable {
 
     private final NodeId self;
     private final HostedGroups settings;
-    private final PlacementFolder placements;
+    private final PlacementStore placements;
     private final NodeServices node;
     private final Consumer<List<String>> whenReady;
     private final SerialExecutor executor;
     private volatile Runnable healthListener = () -> {};
     private final Map<GroupName, HostedGroup> groups = new ConcurrentSkipListMap<>();
 
-    /** By tasks of the executor alone. */
-    private final Map<GroupName, Unwanted> unwanted = new TreeMap<>();
+    /** The consecutive removal notices received for each group. Confined to the executor. */
+    private final Map<GroupName, RemovalNotices> removalNotices = new TreeMap<>();
 
     /** The groups whose move to another port is scheduled. Confined to the executor. */
     private final Set<GroupName> moving = new HashSet<>();
 
-    /** The groups whose leftover store has been looked for. Confined to the executor. */
+    /** The groups that have already been checked for a leftover store. Confined to the executor. */
     private final Set<GroupName> abandoned = new HashSet<>();
 
-    /** Why replicas that should run here could not be opened. */
+    /** The failure reason of each replica that should run on this node but could not be opened. */
     private final Map<GroupName, String> failures = new ConcurrentSkipListMap<>();
 
-    // Under the lock of this:
+    // The following fields are guarded by this object's monitor.
     private final Map<GroupName, String> endpoints = new TreeMap<>();
     private final Set<ReplicationStrategy> strategies = new LinkedHashSet<>();
     private boolean isReady;
     private boolean isClosed;
 
-    private record Unwanted(int times, long lastNs) {}
+    private record RemovalNotices(int count, long lastNs) {}
 
     /**
-     * Opens the groups that were here last, or that the settings name.
+     * Opens the replicas that the stored placements or, failing that, the settings assign to this
+     * node.
      *
-     * @param whenReady called once, when each of them has done its part, with where clients find
-     *     them
-     * @throws io.waystation.spi.WaystationException as {@link Broker} does
+     * @param whenReady called once with the groups' endpoints when all of them are ready
+     * @throws io.waystation.spi.WaystationException if a port or a store cannot be opened
      */
     NodeGroups(HostedGroups settings, NodeServices node, Consumer<List<String>> whenReady) {
         this.self = settings.self();
         this.settings = settings;
-        this.placements = new PlacementFolder(settings.folder());
+        this.placements = new PlacementStore(settings.directory());
         this.node = node;
         this.whenReady = whenReady;
         this.executor = node.environment().executor("placement", TASKS_MAX);
@@ -114,17 +118,17 @@ final class NodeGroups implements AutoCloseable {
             close();
             throw e;
         }
-        lookWhetherReady();
-        node.controllers().watch(placement -> executor.execute(() -> placed(placement)));
+        checkReady();
+        node.controllers().watch(placement -> executor.execute(() -> applyPlacement(placement)));
         executor.execute(this::followTopology);
     }
 
     /** Returns the directory that contains the stores of all groups. */
     Path directory() {
-        return settings.folder();
+        return settings.directory();
     }
 
-    /** By name; changes while it is read show or do not. */
+    /** Returns a weakly consistent view of the hosted groups, sorted by name. */
     Collection<HostedGroup> all() {
         return groups.values();
     }
@@ -143,7 +147,7 @@ final class NodeGroups implements AutoCloseable {
         return stopped;
     }
 
-    /** Sets who is notified, on any thread, when {@link #stopped} may have changed. */
+    /** Sets the listener that is called, on any thread, when {@link #stopped} may have changed. */
     void onHealthChange(Runnable listener) {
         healthListener = listener;
     }
@@ -152,19 +156,22 @@ final class NodeGroups implements AutoCloseable {
         return groups.get(group);
     }
 
-    /** A strategy is there, for those groups that have it. */
+    /** Registers a strategy with all current and future groups. */
     synchronized void attach(ReplicationStrategy next) {
         strategies.add(next);
         all().forEach(group -> group.attach(next));
     }
 
-    /** A strategy goes; all at once: what waits for one does not add to what waits for others. */
-    void detach(ReplicationStrategy gone) {
+    /**
+     * Unregisters a strategy from all groups. All handovers are started first, so that they run in
+     * parallel.
+     */
+    void detach(ReplicationStrategy removed) {
         synchronized (this) {
-            strategies.remove(gone);
+            strategies.remove(removed);
         }
-        all().stream().filter(group -> group.uses(gone)).forEach(HostedGroup::beginHandOver);
-        all().forEach(group -> group.detach(gone));
+        all().stream().filter(group -> group.uses(removed)).forEach(HostedGroup::beginHandOver);
+        all().forEach(group -> group.detach(removed));
     }
 
     private void open(BrokerOptions options) {
@@ -179,10 +186,10 @@ final class NodeGroups implements AutoCloseable {
         synchronized (this) {
             endpoints.put(group, endpoint);
         }
-        lookWhetherReady();
+        checkReady();
     }
 
-    private void lookWhetherReady() {
+    private void checkReady() {
         List<String> found;
         synchronized (this) {
             if (isReady || isClosed || !endpoints.keySet().containsAll(groups.keySet())) {
@@ -194,30 +201,36 @@ final class NodeGroups implements AutoCloseable {
         whenReady.accept(found);
     }
 
-    /** The controller tells it again each second until it is so. */
-    private void placed(Placement told) {
-        GroupName group = told.group();
-        boolean isWanted = told.members().contains(self);
-        if (isWanted == groups.containsKey(group)) {
-            unwanted.remove(group);
-        } else if (isWanted) {
-            join(told);
-        } else if (isSure(group)) {
-            leave(told);
+    /**
+     * Applies a placement from the controller, which repeats it every second until it has taken
+     * effect.
+     */
+    private void applyPlacement(Placement assignment) {
+        GroupName group = assignment.group();
+        boolean isMember = assignment.members().contains(self);
+        if (isMember == groups.containsKey(group)) {
+            removalNotices.remove(group);
+        } else if (isMember) {
+            join(assignment);
+        } else if (confirmRemoval(group)) {
+            leave(assignment);
         }
     }
 
-    private boolean isSure(GroupName group) {
+    private boolean confirmRemoval(GroupName group) {
         long nowNs = node.environment().clock().monotonicNs();
-        Unwanted before = unwanted.get(group);
-        int timesBefore = before != null && nowNs - before.lastNs < ON_END_NS ? before.times : 0;
-        Unwanted now = new Unwanted(timesBefore + 1, nowNs);
-        unwanted.put(group, now);
-        return now.times >= TOLD_MIN;
+        RemovalNotices before = removalNotices.get(group);
+        int previousCount =
+                before != null && nowNs - before.lastNs < REMOVAL_NOTICE_GAP_NS_MAX
+                        ? before.count
+                        : 0;
+        RemovalNotices now = new RemovalNotices(previousCount + 1, nowNs);
+        removalNotices.put(group, now);
+        return now.count >= REMOVAL_NOTICES_MIN;
     }
 
-    private void join(Placement told) {
-        GroupName group = told.group();
+    private void join(Placement assignment) {
+        GroupName group = assignment.group();
         if (!settings.layout().groups().contains(group)) {
             LOG.info(
                     "Group {} is assigned to this node, but is not in broker.groups or in its copy"
@@ -225,11 +238,14 @@ final class NodeGroups implements AutoCloseable {
                     group);
             return;
         }
-        placements.keep(group, told.members());
-        tryOpen(settings.options(group, told.members()));
+        placements.save(group, assignment.members());
+        tryOpen(settings.options(group, assignment.members()));
     }
 
-    /** After a failure, the controller's next placement causes another attempt. */
+    /**
+     * Opens a replica, and records the reason if that fails. The controller's next placement
+     * triggers a retry.
+     */
     private void tryOpen(BrokerOptions options) {
         GroupName group = options.group();
         try {
@@ -283,14 +299,14 @@ final class NodeGroups implements AutoCloseable {
         }
     }
 
-    private void leave(Placement told) {
-        placements.keep(told.group(), told.members());
-        remove(told.group(), REPLICA_REMOVED);
+    private void leave(Placement assignment) {
+        placements.save(assignment.group(), assignment.members());
+        remove(assignment.group(), REPLICA_REMOVED);
     }
 
     private void remove(GroupName group, String detail) {
         HostedGroup leaving = groups.remove(group);
-        unwanted.remove(group);
+        removalNotices.remove(group);
         if (leaving != null) {
             leaving.close();
             LOG.info("Removed the replica of group {} from this node", group);
@@ -300,10 +316,10 @@ final class NodeGroups implements AutoCloseable {
             endpoints.remove(group);
         }
         healthListener.run();
-        lookWhetherReady();
+        checkReady();
     }
 
-    /** Finds the stores of replicas that were removed while they were not open. */
+    /** Moves aside the stores of replicas that were removed while they were not open. */
     private void retainAbandoned(GroupLayout layout) {
         for (GroupName group : layout.deletedGroups()) {
             if (!groups.containsKey(group) && abandoned.add(group)) {
@@ -321,9 +337,9 @@ final class NodeGroups implements AutoCloseable {
     }
 
     private void retain(GroupName group, String detail) {
-        Path store = settings.folder().resolve(group.value());
+        Path store = settings.directory().resolve(group.value());
         if (Files.exists(store)) {
-            new RetainedStores(settings.folder()).retain(group, store, Cause.REMOVED, detail);
+            new RetainedStores(settings.directory()).retain(group, store, Cause.REMOVED, detail);
         }
     }
 

@@ -15,10 +15,10 @@ import io.waystation.wire.net.RequestRouter;
 import io.waystation.wire.net.TlsOptions;
 
 /**
- * What all groups of a node share.
+ * The services that all groups of a node share.
  *
- * @param clientZones where clients are; of whom nothing is known in a zone without a name
- * @param threads closed by whoever made them, after the brokers
+ * @param clientZones resolves the zone of a client; an unknown zone has an empty name
+ * @param threads closed by their creator, after the brokers
  */
 public record NodeServices(
         GroupStoreProvider stores,

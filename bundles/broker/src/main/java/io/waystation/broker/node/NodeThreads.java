@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that all groups of a node share: those of its connections, and a few for reads that
- * may wait for the disk. Closed after the brokers.
+ * The thread pools that all groups of a node share: the network I/O threads, and a small pool for
+ * reads that may block on the disk. Must be closed after the brokers.
  */
 public final class NodeThreads implements AutoCloseable {
     private static final int READERS_MIN = 2;

@@ -1,8 +1,8 @@
 package io.waystation.broker.node;
 
 /**
- * The node's settings for backups, the scrub and the choice of mirrored groups; DS turns {@code _}
- * into {@code .}.
+ * The node's settings for backups, scrubbing and the selection of mirrored groups. Declarative
+ * Services maps {@code _} in a method name to {@code .} in the settings key.
  */
 public @interface ProtectionSettings {
     int backup_dutyPercent();
@@ -11,6 +11,6 @@ public @interface ProtectionSettings {
 
     long scrub_bytesPerSecond();
 
-    /** Empty for all groups. */
+    /** Returns the groups to mirror to the other site; empty means all groups. */
     String[] dr_groups();
 }

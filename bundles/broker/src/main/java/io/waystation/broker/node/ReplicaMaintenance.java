@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ReplicaMaintenance {
     private static final long CATCH_UP_TIMEOUT_MS = 30_000;
 
-    /** Longer than an ordinary failover. */
+    /** How long a backup waits for a master to respond. This is longer than a normal failover. */
     private static final long MASTER_TIMEOUT_MS = 10_000;
 
     private final BrokerOptions options;
@@ -37,7 +37,7 @@ public final class ReplicaMaintenance {
             GroupEngine engine,
             GroupStore store,
             NodeClock clock,
-            @Nullable ReplicaHome home) {
+            @Nullable ReplicaResources home) {
         this.options = options;
         this.engine = engine;
         this.store = store;
@@ -85,7 +85,10 @@ public final class ReplicaMaintenance {
                 : store.backup(directory, base, origin, progress);
     }
 
-    /** Wraps a backup's progress so that it works only this share of the time under writes. */
+    /**
+     * Wraps a backup's progress callback, so that the backup runs only for the given percentage of
+     * the time while the group is being written to.
+     */
     BackupProgress throttled(BackupProgress progress, int dutyPercent) {
         return new BackupThrottle(
                 progress,
@@ -97,6 +100,6 @@ public final class ReplicaMaintenance {
 
     /** Returns this replica for the scrubber. */
     public ScrubTarget scrubTarget() {
-        return new ScrubTarget(options.group(), store, options.folder());
+        return new ScrubTarget(options.group(), store, options.directory());
     }
 }

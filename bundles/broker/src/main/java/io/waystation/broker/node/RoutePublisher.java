@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Tells name servers where the group is and what topics it has. On the group's executor. */
+/** Publishes the group's address and topics to the name servers. Runs on the group's executor. */
 public final class RoutePublisher {
 
     private final RouteRegistry registry;
@@ -63,13 +63,16 @@ public final class RoutePublisher {
         publishMaster(newTerm, floating.refresh());
     }
 
-    /** A mirror's master directs this site's clients to the primary site. */
+    /**
+     * Updates the route after a change of site role. A mirror's master directs this site's clients
+     * to the primary site.
+     */
     void siteChanged() {
         GroupStatus status = engine.status();
         String primary = engine.site().fence().primaryAddress();
         if (engine.site().isMaster() && !primary.isEmpty()) {
             publishMaster(status.term(), primary);
-        } else if (status.role() == GroupStatus.Role.SLAVE && !options.replicas().isAlone()) {
+        } else if (status.role() == GroupStatus.Role.SLAVE && !options.replicas().isStandalone()) {
             slave(status.term());
         }
     }
@@ -81,35 +84,41 @@ public final class RoutePublisher {
         if (options.topics().isMadeOnFirstSend()) {
             topics.add(template());
         }
-        topics.add(single(Names.TRACE_TOPIC));
-        topics.add(single(Names.replyTopic(options.cluster())));
+        topics.add(systemTopic(Names.TRACE_TOPIC));
+        topics.add(systemTopic(Names.replyTopic(options.cluster())));
         engine.view().topics().forEach(topic -> topics.add(route(topic)));
         registry.publishTopics(options.group(), term, topics);
         publish(BrokerOptions.Replicas.MASTER_ID, masterAddress);
     }
 
-    /** Mastership is over: what this replica has can be read on, if there are others. */
+    /**
+     * Updates the route when mastership ends. A member of a replicated group stays available for
+     * reads as a slave; a standalone replica withdraws its route.
+     */
     void notMaster() {
         if (engine.site().isMaster()) {
             // Only writes have stopped: the route stays until the next primary is known.
             return;
         }
         isMaster = false;
-        if (options.replicas().isAlone()) {
+        if (options.replicas().isStandalone()) {
             withdraw();
         } else {
             publishSlave();
         }
     }
 
-    /** This replica is a slave in a term; clients may read from it while there is no master. */
+    /**
+     * Publishes this replica as a slave in a term. Clients may read from it while there is no
+     * master.
+     */
     void slave(Term newTerm) {
         term = newTerm;
         isMaster = false;
         publishSlave();
     }
 
-    /** This replica serves nobody any more. */
+    /** Withdraws this replica's route. */
     void withdraw() {
         isMaster = false;
         registry.withdraw(options.group(), options.node(), term);
@@ -137,13 +146,13 @@ public final class RoutePublisher {
                         term));
     }
 
-    void topics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {
+    void topics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
         if (!isMaster) {
             return;
         }
-        if (!gone.isEmpty()) {
+        if (!deleted.isEmpty()) {
             registry.withdrawTopics(
-                    options.group(), term, gone.stream().map(TopicSettings::name).toList());
+                    options.group(), term, deleted.stream().map(TopicSettings::name).toList());
         }
         if (!changed.isEmpty()) {
             registry.publishTopics(
@@ -151,7 +160,10 @@ public final class RoutePublisher {
         }
     }
 
-    /** From this one producers take the settings of a topic that is not there yet. */
+    /**
+     * Returns the route of the template topic, from which producers take the settings of a topic
+     * that does not exist yet.
+     */
     private TopicRoute template() {
         int queues = options.topics().queues();
         return new TopicRoute(
@@ -162,8 +174,10 @@ public final class RoutePublisher {
                 0);
     }
 
-    /** Clients send there without having been told that the topic is there. */
-    private static TopicRoute single(String topic) {
+    /**
+     * Returns a single-queue route for a system topic that clients use without creating it first.
+     */
+    private static TopicRoute systemTopic(String topic) {
         return new TopicRoute(topic, 1, 1, TopicSettings.READ | TopicSettings.WRITE, 0);
     }
 

@@ -15,17 +15,17 @@ import io.waystation.wire.net.RequestHandler;
 public record SiteFilter(SiteFence fence, BrokerRequests next) implements RequestHandler {
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) {
-        String obstacle = fence.readObstacle();
-        if (obstacle == null || isServedEverywhere(request.code())) {
+        String refusal = fence.readObstacle();
+        if (refusal == null || isServedEverywhere(request.code())) {
             next.handle(channel, request);
         } else {
-            ClientCompatibility.fail(
-                    channel, request, ResponseCode.SERVICE_NOT_AVAILABLE, obstacle);
+            ClientCompatibility.fail(channel, request, ResponseCode.SERVICE_NOT_AVAILABLE, refusal);
         }
     }
 
     /**
-     * Sends are forwarded to the primary; the other requests describe this replica or its clients.
+     * Returns whether a mirror site also serves the request. Sends are forwarded to the primary,
+     * and the other listed requests concern only this replica or its clients.
      */
     private static boolean isServedEverywhere(int code) {
         return switch (code) {

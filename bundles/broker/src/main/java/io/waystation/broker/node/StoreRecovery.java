@@ -15,13 +15,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a replica whose store is too damaged to run. Once the group has a healthy master, the
- * store moves to the quarantine and the replica starts empty. Until then it stays in place, because
- * it may be the best copy, and is tried again. Confined to the hosted group's executor.
+ * store is moved to the quarantine and the replica starts empty. Until then the store stays in
+ * place, because it may be the best copy, and opening it is retried. Confined to the hosted group's
+ * executor.
  */
 final class StoreRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
 
-    /** Ten seconds between two attempts to open the damaged store. */
+    /**
+     * The number of polls for a master between two attempts to open the damaged store, which
+     * amounts to ten seconds.
+     */
     private static final int POLLS_MAX = 20;
 
     private final NodeServices node;
@@ -30,7 +34,9 @@ final class StoreRecovery implements AutoCloseable {
     private @Nullable MasterProbe probe;
 
     /**
-     * @param reopen opens the group's broker on whatever its directory holds
+     * Creates an idle recovery.
+     *
+     * @param reopen reopens the group's broker with the current contents of its directory
      */
     StoreRecovery(NodeServices node, SerialExecutor executor, Runnable reopen) {
         this.node = node;
@@ -38,10 +44,10 @@ final class StoreRecovery implements AutoCloseable {
         this.reopen = reopen;
     }
 
-    /** Returns the error with what an operator can do about it. */
+    /** Returns an exception that describes the damage and the operator's remedy. */
     static StoreDamagedException explain(BrokerOptions options, WaystationException damage) {
         String remedy =
-                options.replicas().isAlone()
+                options.replicas().isStandalone()
                         ? "The group has no other replica: stop the node and run"
                         : "The replica is rebuilt as soon as the group has a healthy master: start"
                                 + " the other nodes. If none of them has the data, run";
@@ -79,14 +85,14 @@ final class StoreRecovery implements AutoCloseable {
 
     private static void retain(BrokerOptions options, String problem) {
         try {
-            RetainedStores.beside(options.folder())
-                    .retain(options.group(), options.folder(), Cause.DAMAGED, problem);
+            RetainedStores.beside(options.directory())
+                    .retain(options.group(), options.directory(), Cause.DAMAGED, problem);
         } catch (WaystationException e) {
             LOG.error("Group {}: {}", options.group(), e.getMessage());
         }
     }
 
-    /** Stops waiting. */
+    /** Stops waiting for a master. */
     @Override
     public void close() {
         if (probe != null) {

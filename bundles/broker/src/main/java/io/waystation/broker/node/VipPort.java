@@ -12,8 +12,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A group's second listener, two below its port, which RocketMQ's dashboard and clients up to 4.4
- * use by default. The group runs without it if the port is unavailable. Thread-safe.
+ * A group's second listener, on its main port minus 2, which RocketMQ's dashboard and clients up to
+ * 4.4 use by default (the "VIP channel"). The group runs without it if the port is unavailable.
+ * Thread-safe.
  */
 final class VipPort {
     private static final Logger LOG = LoggerFactory.getLogger(VipPort.class);
@@ -24,7 +25,7 @@ final class VipPort {
     private @Nullable RemotingServer server;
     private boolean mayOpen = true;
 
-    /** Starts a server like that of the main port. */
+    /** Starts a server with the same handler and options as the main port. */
     interface Listener {
         RemotingServer start(InetSocketAddress address) throws IOException;
     }

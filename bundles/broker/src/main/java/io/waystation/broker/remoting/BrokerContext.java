@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 
 /**
- * What the request processors of one group share.
+ * The state and services that the request processors of one group share.
  *
- * @param options by which the broker is set up
- * @param storeHost address by which clients find messages of this group again
- * @param routes what the groups tell each other
- * @param readers for what may read from the disk
- * @param traffic that processors count
+ * @param options the broker's configuration
+ * @param storeHost the broker address that is embedded in this group's message ids
+ * @param routes the routes that all groups have published
+ * @param readers runs reads that may block on the disk
+ * @param traffic the traffic counters that the processors update
  */
 public record BrokerContext(
         BrokerOptions options,
@@ -55,7 +55,9 @@ public record BrokerContext(
     }
 
     /**
-     * @throws WireException (17) when there is none of that name
+     * Returns a topic's settings.
+     *
+     * @throws WireException with code 17 if the topic does not exist
      */
     public TopicSettings topic(String name) {
         TopicSettings topic = view().topic(name);
@@ -71,9 +73,10 @@ public record BrokerContext(
     }
 
     /**
-     * The topic, which a consumer group may read.
+     * Returns a topic's settings after checking that a consumer group may read it.
      *
-     * @throws WireException (16, 17, 26) when it may not, or there is none of that name
+     * @throws WireException with code 16 if reading is not permitted, 17 if the topic does not
+     *     exist, or 26 if the consumer group does not exist
      */
     public TopicSettings readable(String groupName, String topicName) {
         ConsumerGroupSettings group = view().group(groupName);
@@ -95,9 +98,9 @@ public record BrokerContext(
     }
 
     /**
-     * The topic, which has a queue of that number for readers.
+     * Returns a topic's settings after checking that it has the given queue.
      *
-     * @throws WireException (17, 29) when it does not
+     * @throws WireException with code 17 if the topic does not exist, or 29 if the queue does not
      */
     public TopicSettings topicWithQueue(String name, int queueId) {
         TopicSettings topic = topic(name);
@@ -110,12 +113,18 @@ public record BrokerContext(
         return topic;
     }
 
-    /** Runs what may wait for the disk, or answers that too much of that waits. */
+    /**
+     * Runs a task that may block on the disk in the reader pool. Responds with {@code SYSTEM_BUSY}
+     * if the pool's queue is full.
+     */
     public void read(RemotingChannel channel, RemotingCommand request, Runnable task) {
         refuseUnless(readers.execute(guarded(channel, request, task)), channel, request);
     }
 
-    /** Like {@link #read}, for a task that responds with messages: it waits for memory. */
+    /**
+     * Runs a task that responds with messages. Works like {@link #read}, but defers the task until
+     * flow control has memory for the response.
+     */
     public void readMessages(RemotingChannel channel, RemotingCommand request, Runnable task) {
         refuseUnless(
                 channel.flow().defer(readers::execute, guarded(channel, request, task)),
@@ -143,14 +152,14 @@ public record BrokerContext(
     }
 
     private static void refuseUnless(
-            boolean isTaken, RemotingChannel channel, RemotingCommand request) {
-        if (!isTaken) {
+            boolean isAccepted, RemotingChannel channel, RemotingCommand request) {
+        if (!isAccepted) {
             ClientCompatibility.fail(
                     channel, request, ResponseCode.SYSTEM_BUSY, "too many queued disk reads");
         }
     }
 
-    /** IPv4 or IPv6 address, then the port. */
+    /** Encodes a host as its IPv4 or IPv6 address followed by the port. */
     public static ByteBuffer hostBytes(HostAddress host) {
         byte[] address = host.toSocketAddress().getAddress().getAddress();
         return ByteBuffer.allocate(address.length + Integer.BYTES)

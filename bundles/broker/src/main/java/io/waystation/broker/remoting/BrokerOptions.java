@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a broker is told by its configuration.
+ * The configuration of one group's broker.
  *
- * @param bind where its port is opened; port 0 = choose one
- * @param advertisedHost name or address that clients are given
- * @param folder of the group's store
- * @param strategy name of the group's replication strategy
- * @param topology the group's place in the cluster
+ * @param bind the address to listen on; port 0 selects a free port
+ * @param advertisedHost the host name or address that clients connect to
+ * @param directory the directory of the group's store
+ * @param strategy the name of the group's replication strategy
+ * @param topology the live view of the cluster topology
  */
 public record BrokerOptions(
         NodeId node,
@@ -30,7 +30,7 @@ public record BrokerOptions(
         GroupName group,
         InetSocketAddress bind,
         String advertisedHost,
-        Path folder,
+        Path directory,
         String strategy,
         Replicas replicas,
         Topics topics,
@@ -45,7 +45,7 @@ public record BrokerOptions(
             GroupName group,
             InetSocketAddress bind,
             String advertisedHost,
-            Path folder,
+            Path directory,
             String strategy,
             Replicas replicas,
             Topics topics,
@@ -58,7 +58,7 @@ public record BrokerOptions(
                 group,
                 bind,
                 advertisedHost,
-                folder,
+                directory,
                 strategy,
                 replicas,
                 topics,
@@ -69,22 +69,22 @@ public record BrokerOptions(
 
     public BrokerOptions {
         Check.input(
-                replicas.isAlone() || replicas.members.contains(node),
+                replicas.isStandalone() || replicas.members.contains(node),
                 "node %s has no replica of group %s",
                 node,
                 group);
     }
 
     /**
-     * The group's replicas.
+     * The replication settings of a group.
      *
-     * @param members nodes that have one, the preferred master first; the same on each. None: there
-     *     is this one, and nobody to agree with
-     * @param slaveId the broker id under which clients know this replica while it is a slave: from
-     *     1, another one for each node
-     * @param options for the strategy
-     * @param quarantineBytesMax of tails that this one had to cut off
-     * @param forcesToDevice whether its store does before it calls anything durable
+     * @param members the nodes that host a replica, preferred master first; identical on all of
+     *     them. Empty for a standalone group
+     * @param slaveId this replica's broker id while it is a slave; at least 1, and unique per node
+     * @param options the options passed to the strategy
+     * @param quarantineBytesMax the size limit for quarantined log tails that this replica has
+     *     truncated
+     * @param forcesToDevice whether the store fsyncs before it reports data as durable
      */
     public record Replicas(
             List<NodeId> members,
@@ -92,7 +92,7 @@ public record BrokerOptions(
             GroupOptions options,
             long quarantineBytesMax,
             boolean forcesToDevice) {
-        /** The broker id under which clients know the master. */
+        /** The broker id that identifies the master to clients. */
         public static final long MASTER_ID = 0;
 
         public static final Replicas ALONE =
@@ -102,27 +102,28 @@ public record BrokerOptions(
             members = List.copyOf(members);
         }
 
-        public boolean isAlone() {
+        public boolean isStandalone() {
             return members.isEmpty();
         }
     }
 
     /**
-     * What the node's settings say of the group, by the names of the configuration document.
+     * Returns the group options from this node's settings, keyed as in the controller's
+     * configuration document.
      *
-     * @param now strategy that writes the group's log
+     * @param currentStrategy the name of the strategy that the group currently uses
      */
-    public Map<String, String> ownOptions(String now) {
+    public Map<String, String> ownOptions(String currentStrategy) {
         Map<String, String> own = new TreeMap<>(replicas.options.asMap());
         own.putAll(retention.asMap());
-        own.put(GroupOptions.STRATEGY, now);
+        own.put(GroupOptions.STRATEGY, currentStrategy);
         return own;
     }
 
     /** Returns these options with the topology's current members, if this node is one of them. */
     public BrokerOptions withCurrentMembers() {
         List<NodeId> current = topology.members();
-        if (replicas.isAlone() || !current.contains(node)) {
+        if (replicas.isStandalone() || !current.contains(node)) {
             return this;
         }
         Replicas changed =
@@ -139,7 +140,7 @@ public record BrokerOptions(
                 group,
                 bind,
                 advertisedHost,
-                folder,
+                directory,
                 strategy,
                 changed,
                 topics,
@@ -148,8 +149,8 @@ public record BrokerOptions(
                 topology);
     }
 
-    /** All nodes that have a replica of the group. */
+    /** Returns all nodes that host a replica of the group. */
     public List<NodeId> members() {
-        return replicas.isAlone() ? List.of(node) : replicas.members;
+        return replicas.isStandalone() ? List.of(node) : replicas.members;
     }
 }

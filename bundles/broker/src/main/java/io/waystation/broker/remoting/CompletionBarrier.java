@@ -6,38 +6,39 @@ import io.waystation.broker.group.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes when so many have, in the way of the worst. On the executor, or on the caller's thread.
+ * Waits for a fixed number of completions, and then completes a delegate: as refused if any of them
+ * was refused, otherwise as committed. Called on the group's executor or on the submitting thread.
  */
 public final class CompletionBarrier implements Completion {
-    private final Completion all;
-    private int left;
+    private final Completion delegate;
+    private int remaining;
     private @Nullable Refusal refusal;
 
-    public CompletionBarrier(int count, Completion all) {
-        this.left = count;
-        this.all = all;
+    public CompletionBarrier(int count, Completion delegate) {
+        this.remaining = count;
+        this.delegate = delegate;
     }
 
     @Override
     public void committed() {
-        one(null);
+        arrive(null);
     }
 
     @Override
-    public void refused(Refusal one) {
-        one(one);
+    public void refused(Refusal cause) {
+        arrive(cause);
     }
 
-    private synchronized void one(@Nullable Refusal next) {
+    private synchronized void arrive(@Nullable Refusal next) {
         refusal = next == null ? refusal : next;
-        left--;
-        if (left > 0) {
+        remaining--;
+        if (remaining > 0) {
             return;
         }
         if (refusal == null) {
-            all.committed();
+            delegate.committed();
         } else {
-            all.refused(refusal);
+            delegate.refused(refusal);
         }
     }
 }

@@ -6,17 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What RocketMQ's delay levels mean, as an operator writes it: {@code 1s 5s 10s 30s 1m}. */
+/**
+ * Parses the setting that defines the durations of RocketMQ's delay levels, such as {@code 1s 5s
+ * 10s 30s 1m}.
+ */
 public final class DelayLevels {
-    /** As RocketMQ has them. */
+    /** RocketMQ's default delay levels. */
     public static final String DEFAULT =
             "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";
 
     private DelayLevels() {}
 
     /**
-     * @return ms of each level, from level 1 on
-     * @throws io.waystation.spi.WaystationException when it is something else
+     * Parses a whitespace-separated list of durations.
+     *
+     * @return the delay of each level in milliseconds, starting with level 1
+     * @throws io.waystation.spi.WaystationException if an entry is not a valid duration
      */
     public static List<Long> parse(String text) {
         List<Long> levels = new ArrayList<>();

@@ -8,19 +8,22 @@ import io.waystation.wire.message.PropertyName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a message asks to be delivered: by a delay level, which goes first, after a time, or at a
- * time. Consumers see these properties, so a forwarded message can carry a time that has passed.
+ * Computes a message's delivery time from its properties: a delay level, which takes precedence, a
+ * relative delay, or an absolute time. Consumers see these properties, so a forwarded message can
+ * carry a time in the past.
  */
 public final class DeliveryTime {
-    /** At once. */
+    /** The delivery time that means immediate delivery. */
     public static final long NOW = 0;
 
     private DeliveryTime() {}
 
     /**
-     * @param nowMs wall time
-     * @return ms since 1970, or {@link #NOW}
-     * @throws WireException (13) when it is not a time, or too far ahead
+     * Returns the time at which a message is to be delivered.
+     *
+     * @param nowMs the current wall-clock time
+     * @return milliseconds since the epoch, or {@link #NOW}
+     * @throws WireException with code 13 if the time is malformed or too far in the future
      */
     public static long of(PropertyScan scan, long nowMs, GroupSetup.Pending rules) {
         long level = number(PropertyName.DELAY, scan.delay(), 1);
@@ -51,7 +54,10 @@ public final class DeliveryTime {
                 : number(PropertyScan.START_DELIVER_TIME, scan.startDeliverTime(), 1);
     }
 
-    /** The number in a property, in a unit; at most half of what fits, so that it can be added. */
+    /**
+     * Parses a numeric property and multiplies it by a unit. The result is clamped to half the
+     * range of a long, so that adding the current time cannot overflow.
+     */
     private static long number(String property, @Nullable String text, long unit) {
         if (text == null) {
             return 0;
@@ -65,7 +71,7 @@ public final class DeliveryTime {
         }
     }
 
-    private static WireException illegal(String what) {
-        return new WireException(ResponseCode.MESSAGE_ILLEGAL, what);
+    private static WireException illegal(String message) {
+        return new WireException(ResponseCode.MESSAGE_ILLEGAL, message);
     }
 }

@@ -7,7 +7,10 @@ import java.util.List;
 
 /** A replica's live view of its place in the cluster. Thread-safe and non-blocking. */
 public interface GroupTopology {
-    /** Returns all broker groups, the JMS home first; none until the home is agreed. */
+    /**
+     * Returns all broker groups, starting with the JMS home group. The list is empty until the
+     * controller has chosen the home group.
+     */
     List<GroupName> clusterGroups();
 
     /**
@@ -32,7 +35,9 @@ public interface GroupTopology {
         return false;
     }
 
-    /** Returns whether the replica may also listen on the VIP port, two below its own. */
+    /**
+     * Returns whether the replica may also listen on the VIP port, which is its main port minus 2.
+     */
     default boolean servesVipChannel() {
         return false;
     }

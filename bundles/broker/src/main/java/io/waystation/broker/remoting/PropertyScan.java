@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the broker wants to know of a message's properties, found in one pass over them. A value
- * that stands twice counts the second time, as for clients. For one thread; used again.
+ * Locates the message properties that the broker needs in a single pass. If a property occurs
+ * twice, the last value wins, as in the clients. Reusable, but not thread-safe.
  */
 public final class PropertyScan {
-    /** The delivery time as ONS clients set it, in ms since 1970. */
+    /** The property in which ONS clients set the delivery time, in milliseconds since the epoch. */
     static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
 
     private static final byte NAME_END = 1;
@@ -55,7 +55,7 @@ public final class PropertyScan {
     private ByteBuffer in = ByteBuffer.allocate(0);
     private int keyCount;
 
-    /** Where a property's value stands. */
+    /** The location of a property's value in the scanned buffer. */
     private static final class Value {
         final byte[] name;
         int from = -1;
@@ -65,12 +65,12 @@ public final class PropertyScan {
             this.name = name.getBytes(StandardCharsets.UTF_8);
         }
 
-        boolean isThere() {
+        boolean isPresent() {
             return from >= 0;
         }
     }
 
-    /** Looks at the properties between position and limit, which stay. */
+    /** Scans the properties between the buffer's position and limit, without changing either. */
     public PropertyScan scan(ByteBuffer properties) {
         in = properties;
         for (Value value : all) {
@@ -114,9 +114,9 @@ public final class PropertyScan {
         return true;
     }
 
-    /** {@link String#hashCode} of the tags, 0 without. */
+    /** Returns the {@link String#hashCode} of the tags, or 0 if the message has none. */
     public int tagsHash() {
-        if (!tags.isThere()) {
+        if (!tags.isPresent()) {
             return 0;
         }
         int hash = 0;
@@ -131,32 +131,32 @@ public final class PropertyScan {
     }
 
     /**
-     * Hashes under which the message is found: of its unique key and of its keys. {@link #keyCount}
-     * says how many are used.
+     * Returns the index hashes of the message's unique key and keys. Only the first {@link
+     * #keyCount} elements are valid.
      *
-     * @param ofTopic {@link KeyHash#ofTopic}
+     * @param topicHash the topic's hash from {@link KeyHash#ofTopic}
      */
-    public long[] keyHashes(long ofTopic) {
+    public long[] keyHashes(long topicHash) {
         keyCount = 0;
-        if (!uniqueKey.isThere() && !keys.isThere()) {
+        if (!uniqueKey.isPresent() && !keys.isPresent()) {
             return NO_KEYS;
         }
-        long[] hashes = new long[keys.isThere() ? MessageEntry.KEYS_MAX : 1];
-        if (uniqueKey.isThere()) {
-            hashes[keyCount++] = KeyHash.of(ofTopic, in, uniqueKey.from, uniqueKey.to);
+        long[] hashes = new long[keys.isPresent() ? MessageEntry.KEYS_MAX : 1];
+        if (uniqueKey.isPresent()) {
+            hashes[keyCount++] = KeyHash.of(topicHash, in, uniqueKey.from, uniqueKey.to);
         }
-        if (keys.isThere()) {
-            addKeys(ofTopic, hashes);
+        if (keys.isPresent()) {
+            addKeys(topicHash, hashes);
         }
         return hashes;
     }
 
-    private void addKeys(long ofTopic, long[] hashes) {
+    private void addKeys(long topicHash, long[] hashes) {
         int key = keys.from;
         for (int at = keys.from; at <= keys.to && keyCount < hashes.length; at++) {
             if (at == keys.to || in.get(at) == KEY_END) {
                 if (at > key) {
-                    hashes[keyCount++] = KeyHash.of(ofTopic, in, key, at);
+                    hashes[keyCount++] = KeyHash.of(topicHash, in, key, at);
                 }
                 key = at + 1;
             }
@@ -168,74 +168,77 @@ public final class PropertyScan {
     }
 
     public boolean hasCluster() {
-        return cluster.isThere();
+        return cluster.isPresent();
     }
 
-    /** The client's own id of the message; null when it has none. */
+    /** Returns the client-assigned message id, or null if it is absent. */
     public @Nullable String uniqueKey() {
         return text(uniqueKey);
     }
 
-    /** The level of a delay; null without. */
+    /** Returns the delay level, or null if it is absent. */
     @Nullable String delay() {
         return text(delay);
     }
 
-    /** When it is to be delivered, in ms since 1970; null when it does not say. */
+    /** Returns the delivery time in milliseconds since the epoch, or null if it is absent. */
     @Nullable String deliverAt() {
         return text(deliverAt);
     }
 
-    /** After how many seconds; null when it does not say. */
+    /** Returns the delivery delay in seconds, or null if it is absent. */
     @Nullable String delaySeconds() {
         return text(delaySeconds);
     }
 
-    /** After how many milliseconds; null when it does not say. */
+    /** Returns the delivery delay in milliseconds, or null if it is absent. */
     @Nullable String delayMs() {
         return text(delayMs);
     }
 
-    /** Whether it asks, in any way, not to be delivered at once. */
+    /** Returns whether the message has any delay or delivery time property. */
     public boolean isDelayed() {
-        return delay.isThere()
-                || deliverAt.isThere()
-                || delaySeconds.isThere()
-                || delayMs.isThere()
-                || startDeliverTime.isThere();
+        return delay.isPresent()
+                || deliverAt.isPresent()
+                || delaySeconds.isPresent()
+                || delayMs.isPresent()
+                || startDeliverTime.isPresent();
     }
 
     @Nullable String startDeliverTime() {
         return text(startDeliverTime);
     }
 
-    /** Whether it carries the POP receipt of an earlier delivery. */
+    /** Returns whether the message carries the POP receipt of an earlier delivery. */
     public boolean hasReceipt() {
-        return receipt.isThere();
+        return receipt.isPresent();
     }
 
-    /** Of a half message; null when it does not say. */
+    /** Returns the producer group of a half message, or null if it is absent. */
     public @Nullable String producerGroup() {
         return text(producerGroup);
     }
 
-    /** For how many seconds a half message's producer is not to be asked; null without. */
+    /**
+     * Returns the number of seconds before a half message's first transaction check, or null if it
+     * is absent.
+     */
     public @Nullable String immunitySeconds() {
         return text(immunity);
     }
 
-    /** The client to which an answer goes; null when none is wanted. */
+    /** Returns the id of the client that expects a reply, or null if no reply is expected. */
     public @Nullable String replyTo() {
         return text(replyTo);
     }
 
-    /** Whether it is a half message. */
+    /** Returns whether the message is a half message. */
     public boolean isTransaction() {
         return "true".equals(text(transaction));
     }
 
     private @Nullable String text(Value value) {
-        if (!value.isThere()) {
+        if (!value.isPresent()) {
             return null;
         }
         byte[] bytes = new byte[value.to - value.from];

@@ -8,27 +8,37 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A group's share of the threads for reads that may wait for the disk. Thread-safe. */
+/**
+ * Runs one group's potentially blocking disk reads on the node's shared reader threads.
+ * Thread-safe.
+ */
 public final class ReaderPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderPool.class);
     private static final int RUNNING_MAX = 1 << 16;
 
     private final Executor threads;
 
-    /** A permit for each read that runs; none is left when the group has closed. */
+    /**
+     * Each running read holds one permit. {@link #close} acquires all permits to wait for those
+     * reads.
+     */
     private final Semaphore running = new Semaphore(RUNNING_MAX);
 
     private volatile boolean isClosed;
 
     /**
-     * @param threads of the node, which stay open
+     * Creates a pool.
+     *
+     * @param threads the node's reader threads, which this pool does not shut down
      */
     public ReaderPool(Executor threads) {
         this.threads = threads;
     }
 
     /**
-     * @return false when too much waits: the task will not run
+     * Submits a read.
+     *
+     * @return false if the queue is full and the task will not run
      */
     public boolean execute(Runnable task) {
         try {
@@ -52,7 +62,7 @@ public final class ReaderPool implements AutoCloseable {
         }
     }
 
-    /** Waits for what is being read, for at most 3 s; what waits is forgotten. */
+    /** Waits up to 3 s for running reads to finish. Queued reads are dropped. */
     @Override
     public void close() {
         isClosed = true;

@@ -7,16 +7,18 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.RemotingChannel;
 
-/** How the group's refusals are told to clients. */
+/** Converts the engine's refusals to protocol responses. */
 public final class Refusals {
     private Refusals() {}
 
-    /** The response code: which of them clients try again is the protocol's matter. */
+    /**
+     * Returns the response code for a refusal reason. The code determines whether a client retries.
+     */
     public static int code(Refusal.Reason reason) {
         return switch (reason) {
             case BUSY -> ResponseCode.SYSTEM_BUSY;
             case NOT_MASTER, STOPPED, DISK_FULL -> ResponseCode.SERVICE_NOT_AVAILABLE;
-            // Producers try again after this, too, and do not take it for "not stored".
+            // Producers retry after this code too, and do not interpret it as "not stored".
             case IN_DOUBT -> ResponseCode.SYSTEM_ERROR;
             case TOPIC_UNKNOWN -> ResponseCode.TOPIC_NOT_EXIST;
             case TOPIC_ILLEGAL -> ResponseCode.INVALID_PARAMETER;
@@ -38,8 +40,10 @@ public final class Refusals {
         return request.response(code, refusal.text());
     }
 
-    /** Answers a request with success when a command is carried out. */
-    public static Completion answer(RemotingChannel channel, RemotingCommand request) {
+    /**
+     * Returns a completion that responds to a request with success on commit, or with the refusal.
+     */
+    public static Completion responder(RemotingChannel channel, RemotingCommand request) {
         return new Completion() {
             @Override
             public void committed() {

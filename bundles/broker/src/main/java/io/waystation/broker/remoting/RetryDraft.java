@@ -10,15 +10,16 @@ import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Makes messages anew out of those that a consumer could not deal with. */
+/** Builds the retry or dead-letter copy of a message that a consumer failed to process. */
 public final class RetryDraft {
     private RetryDraft() {}
 
     /**
-     * The same message for another topic.
+     * Returns a copy of a message for another topic.
      *
-     * @param stored in memory that stays
-     * @param properties what {@link #properties} gave, with changes
+     * @param stored the original message, whose buffer must stay valid because the draft refers to
+     *     it
+     * @param properties the result of {@link #properties}, possibly modified
      */
     public static MessageDraft of(
             StoredMessage stored, String topic, PropertiesWriter properties, int reconsumeTimes) {
@@ -35,7 +36,10 @@ public final class RetryDraft {
                 .withCluster(scan.hasCluster());
     }
 
-    /** Its properties, and where it comes from first of all. */
+    /**
+     * Returns a message's properties without the delay level, and with the topic and id of the
+     * original message.
+     */
     public static PropertiesWriter properties(StoredMessage stored, boolean isDead) {
         var before = stored.propertiesBytes();
         String originTopic = MessageProperties.get(before, PropertyName.RETRY_TOPIC);
@@ -55,7 +59,10 @@ public final class RetryDraft {
         return writer;
     }
 
-    /** A producer can set these properties to values that cannot be written again. */
+    /**
+     * Returns the value, or the fallback if the value is absent or contains the name separator. A
+     * producer can send such a value, but it cannot be encoded again.
+     */
     private static String orElse(@Nullable String value, String fallback) {
         return value == null || value.indexOf(1) >= 0 ? fallback : value;
     }

@@ -1,11 +1,11 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.replica.CopyMessage.Ask;
+import io.waystation.broker.replica.CopyMessage.Chunk;
+import io.waystation.broker.replica.CopyMessage.ChunkRequest;
 import io.waystation.broker.replica.CopyMessage.Done;
-import io.waystation.broker.replica.CopyMessage.Offer;
-import io.waystation.broker.replica.CopyMessage.Piece;
-import io.waystation.broker.replica.CopyMessage.Read;
+import io.waystation.broker.replica.CopyMessage.FileList;
 import io.waystation.broker.replica.CopyMessage.Refusal;
+import io.waystation.broker.replica.CopyMessage.SnapshotRequest;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.env.NodeClock;
@@ -22,60 +22,63 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies another node's store, piece by piece. A few pieces are asked for at a time, each again
- * until it has come: connections may break, messages may be lost or damaged. For one thread, which
- * waits for the disk.
+ * Downloads a snapshot of another node's store in chunks. It keeps a small window of chunk requests
+ * in flight and retries each until it is answered, because connections may break and messages may
+ * be lost or corrupted. Confined to one thread, which blocks on the disk.
  */
 final class CopyFetch {
-    /** Pieces that are asked for at a time: so much is under way at most. */
-    static final int WINDOW_PIECES = 4;
+    /** The maximum number of chunk requests in flight. */
+    static final int WINDOW_CHUNKS = 4;
 
-    static final long ASK_AGAIN_NS = TimeUnit.SECONDS.toNanos(2);
-    static final long SILENCE_MAX_NS = TimeUnit.SECONDS.toNanos(30);
+    static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    static final long RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The other node copies what it cannot link meanwhile. */
-    static final long OFFER_MAX_NS = TimeUnit.MINUTES.toNanos(10);
+    /**
+     * The timeout for the file list. It is long because the other node must first copy the files
+     * that it cannot hard-link.
+     */
+    static final long OFFER_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyFetch.class);
     private static final int PERCENT_STEP = 10;
 
     private final NodeId from;
     private final long session;
-    private final IncomingStore into;
+    private final IncomingStore target;
     private final ReplicaTransport transport;
     private final NodeClock clock;
-    private final Map<Place, Long> askedNs = new HashMap<>();
+    private final Map<ChunkPosition, Long> requestedNs = new HashMap<>();
     private @Nullable List<StoreFile> files;
-    private Place next = new Place(0, 0);
-    private State state = State.UNDER_WAY;
+    private ChunkPosition next = new ChunkPosition(0, 0);
+    private State state = State.IN_PROGRESS;
     private String failure = "";
-    private long heardNs;
+    private long lastReceivedNs;
     private long bytes;
     private long bytesDone;
-    private long percentTold;
+    private long percentLogged;
 
     enum State {
-        UNDER_WAY,
-        /** All of it is here and durable. */
-        WHOLE,
+        IN_PROGRESS,
+        /** All files have been received and fsynced. */
+        COMPLETE,
         FAILED
     }
 
-    private record Place(int file, long offset) {}
+    private record ChunkPosition(int file, long offset) {}
 
     CopyFetch(
             NodeId from,
             long session,
-            IncomingStore into,
+            IncomingStore target,
             ReplicaTransport transport,
             NodeClock clock) {
         this.from = from;
         this.session = session;
-        this.into = into;
+        this.target = target;
         this.transport = transport;
         this.clock = clock;
-        heardNs = clock.monotonicNs();
-        send(new Ask(session));
+        lastReceivedNs = clock.monotonicNs();
+        send(new SnapshotRequest(session));
     }
 
     NodeId from() {
@@ -86,21 +89,21 @@ final class CopyFetch {
         return state;
     }
 
-    /** Why it failed. */
+    /** Returns the reason for the failure, or an empty string if the copy has not failed. */
     String failure() {
         return failure;
     }
 
     void receive(NodeId node, CopyMessage message) {
-        if (state != State.UNDER_WAY || !node.equals(from) || message.session() != session) {
+        if (state != State.IN_PROGRESS || !node.equals(from) || message.session() != session) {
             return;
         }
-        heardNs = clock.monotonicNs();
+        lastReceivedNs = clock.monotonicNs();
         try {
             switch (message) {
-                case Offer offer when files == null -> begin(offer.files());
-                case Piece piece when files != null -> take(files, piece);
-                case Refusal refusal -> fail("it responded: " + refusal.why());
+                case FileList offer when files == null -> begin(offer.files());
+                case Chunk chunk when files != null -> writeChunk(files, chunk);
+                case Refusal refusal -> fail("it responded: " + refusal.reason());
                 default -> {}
             }
         } catch (IOException e) {
@@ -109,94 +112,97 @@ final class CopyFetch {
     }
 
     void tick() {
-        if (state != State.UNDER_WAY) {
+        if (state != State.IN_PROGRESS) {
             return;
         }
         long nowNs = clock.monotonicNs();
-        if (nowNs - heardNs > (files == null ? OFFER_MAX_NS : SILENCE_MAX_NS)) {
+        if (nowNs - lastReceivedNs > (files == null ? OFFER_TIMEOUT_NS : RESPONSE_TIMEOUT_NS)) {
             fail("the request timed out");
         } else if (files == null) {
-            send(new Ask(session));
+            send(new SnapshotRequest(session));
         } else {
-            for (Map.Entry<Place, Long> asked : askedNs.entrySet()) {
-                if (nowNs - asked.getValue() >= ASK_AGAIN_NS) {
-                    asked.setValue(nowNs);
-                    ask(asked.getKey());
+            for (Map.Entry<ChunkPosition, Long> request : requestedNs.entrySet()) {
+                if (nowNs - request.getValue() >= RETRY_INTERVAL_NS) {
+                    request.setValue(nowNs);
+                    requestChunk(request.getKey());
                 }
             }
         }
     }
 
-    /** The connection is gone: an offer that was under way does not come any more. */
+    /**
+     * Fails the copy if the connection is lost before the file list has arrived, because that
+     * response will not arrive any more.
+     */
     void disconnected(NodeId node) {
-        if (state == State.UNDER_WAY && files == null && node.equals(from)) {
+        if (state == State.IN_PROGRESS && files == null && node.equals(from)) {
             fail("the connection was lost");
         }
     }
 
     private void begin(List<StoreFile> offered) throws IOException {
-        into.begin(offered);
+        target.begin(offered);
         files = offered;
         bytes = offered.stream().mapToLong(StoreFile::length).sum();
         LOG.info("Copying {} files, {} bytes, from node {}", offered.size(), bytes, from);
-        goOn(offered);
+        fillWindow(offered);
     }
 
-    private void take(List<StoreFile> offered, Piece piece) throws IOException {
-        Place place = new Place(piece.file(), piece.offset());
-        if (!askedNs.containsKey(place)) {
+    private void writeChunk(List<StoreFile> offered, Chunk chunk) throws IOException {
+        ChunkPosition position = new ChunkPosition(chunk.file(), chunk.offset());
+        if (!requestedNs.containsKey(position)) {
             return;
         }
-        StoreFile file = offered.get(place.file);
-        int length = piece.bytes().remaining();
-        if (length != Math.min(CopyMessage.PIECE_BYTES, file.length() - place.offset)) {
+        StoreFile file = offered.get(position.file);
+        int length = chunk.bytes().remaining();
+        if (length != Math.min(CopyMessage.CHUNK_BYTES, file.length() - position.offset)) {
             fail("unexpected chunk of " + length + " bytes for " + file.path());
             return;
         }
-        into.write(file, place.offset, piece.bytes());
-        askedNs.remove(place);
+        target.write(file, position.offset, chunk.bytes());
+        requestedNs.remove(position);
         bytesDone += length;
-        tellProgress();
-        goOn(offered);
+        logProgress();
+        fillWindow(offered);
     }
 
-    private void tellProgress() {
+    private void logProgress() {
         long percent = bytesDone * 100 / bytes;
-        if (percent >= percentTold + PERCENT_STEP) {
-            percentTold = percent - percent % PERCENT_STEP;
-            LOG.info("Copied {} % of {} bytes from node {}", percentTold, bytes, from);
+        if (percent >= percentLogged + PERCENT_STEP) {
+            percentLogged = percent - percent % PERCENT_STEP;
+            LOG.info("Copied {} % of {} bytes from node {}", percentLogged, bytes, from);
         }
     }
 
-    private void goOn(List<StoreFile> offered) throws IOException {
-        while (askedNs.size() < WINDOW_PIECES && next.file < offered.size()) {
-            Place place = next;
-            if (place.offset >= offered.get(place.file).length()) {
-                next = new Place(place.file + 1, 0);
+    private void fillWindow(List<StoreFile> offered) throws IOException {
+        while (requestedNs.size() < WINDOW_CHUNKS && next.file < offered.size()) {
+            ChunkPosition position = next;
+            if (position.offset >= offered.get(position.file).length()) {
+                next = new ChunkPosition(position.file + 1, 0);
             } else {
-                next = new Place(place.file, place.offset + CopyMessage.PIECE_BYTES);
-                askedNs.put(place, clock.monotonicNs());
-                ask(place);
+                next = new ChunkPosition(position.file, position.offset + CopyMessage.CHUNK_BYTES);
+                requestedNs.put(position, clock.monotonicNs());
+                requestChunk(position);
             }
         }
-        if (askedNs.isEmpty()) {
-            into.force(offered);
-            state = State.WHOLE;
+        if (requestedNs.isEmpty()) {
+            target.fsync(offered);
+            state = State.COMPLETE;
             send(new Done(session));
         }
     }
 
-    private void ask(Place place) {
-        send(new Read(session, place.file, place.offset));
+    private void requestChunk(ChunkPosition position) {
+        send(new ChunkRequest(session, position.file, position.offset));
     }
 
-    private void fail(String why) {
-        failure = why;
+    private void fail(String reason) {
+        failure = reason;
         state = State.FAILED;
         send(new Done(session));
     }
 
-    /** What is not taken is sent again. */
+    /** Sends a message without checking the result. Lost requests are retried. */
     private void send(CopyMessage message) {
         transport.send(from, message.encode());
     }

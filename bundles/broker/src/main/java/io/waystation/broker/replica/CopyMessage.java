@@ -11,27 +11,24 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * What two nodes say to each other when one copies the other's store. Big-endian: int8 version (1),
- * int8 kind, int64 session, then what the kind has, then the CRC-32C of all before (int32). A
- * session is begun by the node that wants a copy, with a number of its choice.
+ * A message of the protocol by which one node downloads a snapshot of another node's store. The
+ * format is big-endian: int8 version (1), int8 kind, int64 session id, the kind's payload, and an
+ * int32 CRC-32C of all preceding bytes. The downloading node starts a session and chooses its id.
  *
- * <pre>
- *  wants a copy                    has a store
- *     ASK       ------------------>          "give me yours"
- *               <------------------  OFFER   "these files", or
- *               <------------------  REFUSAL "not now"
- *     READ      ------------------>          "that piece": a few at a time, each until it came
- *               <------------------  PIECE   its bytes
- *     DONE      ------------------>          "I need it no longer"
- * </pre>
+ * <p>The client sends {@link SnapshotRequest}, and the server responds with an {@link FileList}
+ * that lists the files, or with a {@link Refusal}. The client then keeps a few {@link ChunkRequest}
+ * requests in flight, and retries each until its {@link Chunk} arrives. Finally it sends {@link
+ * Done}, which releases the snapshot.
  */
 sealed interface CopyMessage {
-    /** Of a file, at a multiple of this; the last one of a file may be shorter. */
-    int PIECE_BYTES = 256 << 10;
+    /**
+     * The chunk size. Chunks start at multiples of it, and the last chunk of a file may be shorter.
+     */
+    int CHUNK_BYTES = 256 << 10;
 
     byte VERSION = 1;
     int HEADER_LENGTH = 2 + Long.BYTES;
-    int PLACE_LENGTH = Integer.BYTES + Long.BYTES;
+    int CHUNK_POSITION_LENGTH = Integer.BYTES + Long.BYTES;
     int TEXT_BYTES_MAX = 1000;
 
     long session();
@@ -39,49 +36,56 @@ sealed interface CopyMessage {
     /**
      * A file of a store.
      *
-     * @param path from the store's folder, with slashes
+     * @param path the path relative to the store's directory, separated by slashes
      */
     record StoreFile(String path, long length) {}
 
-    record Ask(long session) implements CopyMessage {}
+    record SnapshotRequest(long session) implements CopyMessage {}
 
-    record Offer(long session, List<StoreFile> files) implements CopyMessage {}
-
-    /**
-     * @param why for the person who reads the log
-     */
-    record Refusal(long session, String why) implements CopyMessage {}
+    record FileList(long session, List<StoreFile> files) implements CopyMessage {}
 
     /**
-     * @param file its place in the offer, from 0
+     * Rejects a request.
+     *
+     * @param reason the reason, for the client's log
      */
-    record Read(long session, int file, long offset) implements CopyMessage {}
+    record Refusal(long session, String reason) implements CopyMessage {}
 
-    record Piece(long session, int file, long offset, ByteBuffer bytes) implements CopyMessage {}
+    /**
+     * Requests one chunk of a file.
+     *
+     * @param file the zero-based index of the file in the file list
+     */
+    record ChunkRequest(long session, int file, long offset) implements CopyMessage {}
+
+    record Chunk(long session, int file, long offset, ByteBuffer bytes) implements CopyMessage {}
 
     record Done(long session) implements CopyMessage {}
 
     default ByteBuffer encode() {
         return switch (this) {
-            case Ask ask -> end(begin(ask, 0, 0));
-            case Offer offer -> encode(offer);
+            case SnapshotRequest request -> end(begin(request, 0, 0));
+            case FileList offer -> encode(offer);
             case Refusal refusal -> {
-                byte[] why = text(refusal.why);
-                yield end(begin(refusal, 2, why.length).put(why));
+                byte[] reason = text(refusal.reason);
+                yield end(begin(refusal, 2, reason.length).put(reason));
             }
-            case Read read ->
-                    end(begin(read, 3, PLACE_LENGTH).putInt(read.file).putLong(read.offset));
-            case Piece piece ->
+            case ChunkRequest read ->
                     end(
-                            begin(piece, 4, PLACE_LENGTH + piece.bytes.remaining())
-                                    .putInt(piece.file)
-                                    .putLong(piece.offset)
-                                    .put(piece.bytes.duplicate()));
+                            begin(read, 3, CHUNK_POSITION_LENGTH)
+                                    .putInt(read.file)
+                                    .putLong(read.offset));
+            case Chunk chunk ->
+                    end(
+                            begin(chunk, 4, CHUNK_POSITION_LENGTH + chunk.bytes.remaining())
+                                    .putInt(chunk.file)
+                                    .putLong(chunk.offset)
+                                    .put(chunk.bytes.duplicate()));
             case Done done -> end(begin(done, 5, 0));
         };
     }
 
-    private static ByteBuffer encode(Offer offer) {
+    private static ByteBuffer encode(FileList offer) {
         int length = Integer.BYTES;
         for (StoreFile file : offer.files) {
             length += Long.BYTES + Short.BYTES + text(file.path).length;
@@ -117,9 +121,11 @@ sealed interface CopyMessage {
     }
 
     /**
-     * @param in from its position to its limit; a piece's bytes are a slice of it
-     * @throws WaystationException ({@code ERROR}) when it is damaged, or no message of a version
-     *     that is known
+     * Decodes a message.
+     *
+     * @param in the bytes from position to limit; a chunk's data is a slice of this buffer
+     * @throws WaystationException ({@code ERROR}) if the message is corrupt or has an unknown
+     *     version or kind
      */
     static CopyMessage decode(ByteBuffer in) {
         int length = in.remaining() - Integer.BYTES;
@@ -133,15 +139,15 @@ sealed interface CopyMessage {
         int kind = body.get();
         long session = body.getLong();
         Check.input(
-                body.remaining() >= (kind == 3 || kind == 4 ? PLACE_LENGTH : 0),
+                body.remaining() >= (kind == 3 || kind == 4 ? CHUNK_POSITION_LENGTH : 0),
                 "a message of kind %s is truncated",
                 kind);
         return switch (kind) {
-            case 0 -> new Ask(session);
-            case 1 -> new Offer(session, files(body));
+            case 0 -> new SnapshotRequest(session);
+            case 1 -> new FileList(session, files(body));
             case 2 -> new Refusal(session, StandardCharsets.UTF_8.decode(body).toString());
-            case 3 -> new Read(session, body.getInt(), body.getLong());
-            case 4 -> new Piece(session, body.getInt(), body.getLong(), body.slice());
+            case 3 -> new ChunkRequest(session, body.getInt(), body.getLong());
+            case 4 -> new Chunk(session, body.getInt(), body.getLong(), body.slice());
             case 5 -> new Done(session);
             default -> throw new WaystationException(Category.ERROR, "A message of kind " + kind);
         };

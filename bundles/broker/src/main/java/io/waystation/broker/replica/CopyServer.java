@@ -1,11 +1,11 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.replica.CopyMessage.Ask;
+import io.waystation.broker.replica.CopyMessage.Chunk;
+import io.waystation.broker.replica.CopyMessage.ChunkRequest;
 import io.waystation.broker.replica.CopyMessage.Done;
-import io.waystation.broker.replica.CopyMessage.Offer;
-import io.waystation.broker.replica.CopyMessage.Piece;
-import io.waystation.broker.replica.CopyMessage.Read;
+import io.waystation.broker.replica.CopyMessage.FileList;
 import io.waystation.broker.replica.CopyMessage.Refusal;
+import io.waystation.broker.replica.CopyMessage.SnapshotRequest;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -32,90 +32,106 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Gives copies of an open store to other nodes, one at a time: a snapshot in a folder of its own,
- * which goes when the other is done, asks again, or is silent for too long. For one thread, which
- * waits for the disk.
+ * Serves snapshots of an open store to other nodes, one at a time. Each snapshot has its own
+ * directory, which is deleted when the client finishes, starts a new session or times out. Confined
+ * to one thread, which blocks on the disk.
  */
 final class CopyServer {
-    static final long SILENCE_MAX_NS = TimeUnit.SECONDS.toNanos(60);
+    static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyServer.class);
 
-    private final Consumer<Path> store;
-    private final Path folder;
+    private final Consumer<Path> snapshotWriter;
+    private final Path directory;
     private final ReplicaTransport transport;
     private final NodeClock clock;
     private @Nullable Session session;
-    private long heardNs;
+    private long lastReceivedNs;
 
-    private record Session(NodeId to, Path snapshot, Offer offer) {
+    private record Session(NodeId to, Path snapshot, FileList offer) {
         Path path(int file) {
             return snapshot.resolve(offer.files().get(file).path());
         }
     }
 
     /**
-     * @param store makes a snapshot of it in a folder that is not there yet
-     * @param folder for snapshots, on the file system of the store; what an earlier life has left
-     *     there goes
+     * Creates the server and deletes the snapshots left by an earlier run.
+     *
+     * @param snapshotWriter writes a snapshot of the store into a directory that does not exist yet
+     * @param directory the directory for snapshots, on the same file system as the store
      */
-    CopyServer(Consumer<Path> store, Path folder, ReplicaTransport transport, NodeClock clock) {
-        this.store = store;
-        this.folder = folder;
+    CopyServer(
+            Consumer<Path> snapshotWriter,
+            Path directory,
+            ReplicaTransport transport,
+            NodeClock clock) {
+        this.snapshotWriter = snapshotWriter;
+        this.directory = directory;
         this.transport = transport;
         this.clock = clock;
         removeAll();
     }
 
     void receive(NodeId from, CopyMessage message) {
-        Session now = session;
-        boolean isTheirs =
-                now != null && now.to.equals(from) && now.offer.session() == message.session();
-        if (isTheirs) {
-            heardNs = clock.monotonicNs();
+        Session current = session;
+        boolean isCurrentSession =
+                current != null
+                        && current.to.equals(from)
+                        && current.offer.session() == message.session();
+        if (isCurrentSession) {
+            lastReceivedNs = clock.monotonicNs();
         }
         switch (message) {
-            case Ask ask when now != null && !now.to.equals(from) ->
+            case SnapshotRequest request when current != null && !current.to.equals(from) ->
                     send(
                             from,
                             new Refusal(
-                                    ask.session(), "it is sending a snapshot to node " + now.to));
-            case Ask ask -> send(from, isTheirs && now != null ? now.offer : begin(from, ask));
-            case Read read when isTheirs && now != null -> give(now, read);
-            case Read read -> send(from, new Refusal(read.session(), "it has no such snapshot"));
-            case Done done when isTheirs -> close();
+                                    request.session(),
+                                    "it is sending a snapshot to node " + current.to));
+            case SnapshotRequest request ->
+                    send(
+                            from,
+                            isCurrentSession && current != null
+                                    ? current.offer
+                                    : begin(from, request));
+            case ChunkRequest read when isCurrentSession && current != null ->
+                    sendChunk(current, read);
+            case ChunkRequest read ->
+                    send(from, new Refusal(read.session(), "it has no such snapshot"));
+            case Done done when isCurrentSession -> close();
             default -> {}
         }
     }
 
     void tick() {
-        Session now = session;
-        if (now != null && clock.monotonicNs() - heardNs > SILENCE_MAX_NS) {
-            LOG.warn("Node {} stopped downloading the snapshot of {}", now.to, folder);
+        Session current = session;
+        if (current != null && clock.monotonicNs() - lastReceivedNs > IDLE_TIMEOUT_NS) {
+            LOG.warn("Node {} stopped downloading the snapshot of {}", current.to, directory);
             close();
         }
     }
 
-    /** What is under way ends. */
+    /** Ends the current session and deletes its snapshot. */
     void close() {
         session = null;
         removeAll();
     }
 
-    private CopyMessage begin(NodeId to, Ask ask) {
+    private CopyMessage begin(NodeId to, SnapshotRequest request) {
         close();
-        Path snapshot = folder.resolve(Long.toHexString(ask.session()));
+        Path snapshot = directory.resolve(Long.toHexString(request.session()));
         try {
-            store.accept(snapshot);
-            Offer offer = new Offer(ask.session(), files(snapshot));
+            snapshotWriter.accept(snapshot);
+            FileList offer = new FileList(request.session(), files(snapshot));
             session = new Session(to, snapshot, offer);
-            heardNs = clock.monotonicNs();
+            lastReceivedNs = clock.monotonicNs();
             LOG.info("Sending a snapshot to node {}: {} files", to, offer.files().size());
             return offer;
         } catch (IOException | UncheckedIOException | WaystationException e) {
             LOG.warn("Failed to create a snapshot for node {}: {}", to, e.toString());
             close();
-            return new Refusal(ask.session(), "it failed to create a snapshot: " + e.getMessage());
+            return new Refusal(
+                    request.session(), "it failed to create a snapshot: " + e.getMessage());
         }
     }
 
@@ -130,46 +146,48 @@ final class CopyServer {
         return files;
     }
 
-    private void give(Session now, Read read) {
-        boolean isThere =
+    private void sendChunk(Session current, ChunkRequest read) {
+        boolean isInRange =
                 read.file() >= 0
-                        && read.file() < now.offer.files().size()
+                        && read.file() < current.offer.files().size()
                         && read.offset() >= 0
-                        && read.offset() < now.offer.files().get(read.file()).length();
-        if (!isThere) {
+                        && read.offset() < current.offer.files().get(read.file()).length();
+        if (!isInRange) {
             return;
         }
-        long left = now.offer.files().get(read.file()).length() - read.offset();
-        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(CopyMessage.PIECE_BYTES, left));
-        try (FileChannel file = FileChannel.open(now.path(read.file()), StandardOpenOption.READ)) {
+        long left = current.offer.files().get(read.file()).length() - read.offset();
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(CopyMessage.CHUNK_BYTES, left));
+        try (FileChannel file =
+                FileChannel.open(current.path(read.file()), StandardOpenOption.READ)) {
             while (bytes.hasRemaining()) {
                 if (file.read(bytes, read.offset() + bytes.position()) < 0) {
                     throw new EOFException("a file of the snapshot has become shorter");
                 }
             }
-            send(now.to, new Piece(read.session(), read.file(), read.offset(), bytes.flip()));
+            send(current.to, new Chunk(read.session(), read.file(), read.offset(), bytes.flip()));
         } catch (IOException e) {
-            LOG.warn("Failed to read the snapshot for node {}", now.to, e);
-            send(now.to, new Refusal(read.session(), "it failed to read the snapshot: " + e));
+            LOG.warn("Failed to read the snapshot for node {}", current.to, e);
+            send(current.to, new Refusal(read.session(), "it failed to read the snapshot: " + e));
             close();
         }
     }
 
-    /** What is not taken is asked for again. */
+    /** Sends a response without checking the result. The client retries if the response is lost. */
     private void send(NodeId to, CopyMessage message) {
         transport.send(to, message.encode());
     }
 
     private void removeAll() {
-        if (!Files.exists(folder)) {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> all = Files.walk(folder).sorted(Comparator.reverseOrder())) {
+        try (Stream<Path> all = Files.walk(directory).sorted(Comparator.reverseOrder())) {
             for (Path path : (Iterable<Path>) all::iterator) {
                 Files.deleteIfExists(path);
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Failed to delete snapshots in {}; will retry at the next start", folder, e);
+            LOG.warn(
+                    "Failed to delete snapshots in {}; will retry at the next start", directory, e);
         }
     }
 }

@@ -21,79 +21,83 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A copy of another replica's store that is to take the place of this one's. It grows in {@code
- * incoming/data} beside the store; once {@code incoming/whole} is there, {@link #settle} moves the
- * old store out, but not its quarantined tails, and the new one in. The old store is {@linkplain
- * RetainedStores retained} unless it is redundant. A crash at any step leaves the old store, or
- * what the next {@code settle} ends. For one thread.
+ * A downloaded copy of another replica's store that will replace the local store. It is written to
+ * {@code incoming/data} in the store's directory. Once the marker {@code incoming/whole} exists,
+ * {@link #install} moves the old store out, except for its quarantined tails, and moves the new one
+ * in. The old store is {@linkplain RetainedStores retained} unless it is redundant. A crash at any
+ * step leaves either the old store or a state that the next {@link #install} completes. Not
+ * thread-safe.
  */
 final class IncomingStore {
     private static final String NAME = "incoming";
     private static final String DISK = "disk";
     private static final Set<String> KEPT = Set.of(NAME, QuarantineFolder.NAME);
 
-    /** Beyond what the copy takes, for the journal of the new store. */
-    private static final long ROOM_LEFT_BYTES = 64L << 20;
+    /** The free space required in addition to the copy, for the new store's journal. */
+    private static final long RESERVE_BYTES = 64L << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final Path incoming;
     private final Path data;
 
-    /** The copy is whole: the old store goes. */
-    private final Path whole;
+    /** The marker file that means the copy is complete and the old store must be moved out. */
+    private final Path completeMarker;
 
-    /** The old store is gone: the copy moves in. */
-    private final Path cleared;
+    /**
+     * The marker file that means the old store has been moved out and the copy must be moved in.
+     */
+    private final Path clearedMarker;
 
-    /** The old store, until it is retained or deleted. */
+    /** The directory that holds the old store until it is retained or deleted. */
     private final Path replaced;
 
-    /** The old store is damaged, and must not be opened again. */
-    private final Path damaged;
+    /** The marker file that means the old store is damaged and must not be opened again. */
+    private final Path damagedMarker;
 
-    /** The old store has not been compared with the copy yet. */
-    private final Path unchecked;
+    /** The marker file that means the old store has not been compared with the copy yet. */
+    private final Path uncheckedMarker;
 
     private final Runnable beforeChange;
     private ReplicaAlarms alarms = ReplicaAlarms.NONE;
 
-    /**
-     * @param folder of the replica's store
-     */
-    IncomingStore(Path folder) {
-        this(folder, () -> {});
+    /** Creates an instance for the replica whose store is in the given directory. */
+    IncomingStore(Path directory) {
+        this(directory, () -> {});
     }
 
     /**
-     * @param beforeChange called before each change in the folder that {@link #settle} makes
+     * Creates an instance with a hook for crash tests.
+     *
+     * @param beforeChange called before each file system change that {@link #install} makes
      */
-    IncomingStore(Path folder, Runnable beforeChange) {
-        this.folder = folder;
+    IncomingStore(Path directory, Runnable beforeChange) {
+        this.directory = directory;
         this.beforeChange = beforeChange;
-        incoming = folder.resolve(NAME);
+        incoming = directory.resolve(NAME);
         data = incoming.resolve("data");
-        whole = incoming.resolve("whole");
-        cleared = incoming.resolve("cleared");
+        completeMarker = incoming.resolve("whole");
+        clearedMarker = incoming.resolve("cleared");
         replaced = incoming.resolve("replaced");
-        damaged = incoming.resolve("damaged");
-        unchecked = incoming.resolve("unchecked");
+        damagedMarker = incoming.resolve("damaged");
+        uncheckedMarker = incoming.resolve("unchecked");
     }
 
-    /** Sets where the lack of room is reported. */
+    /** Sets the alarms on which insufficient disk space is reported. */
     IncomingStore reportingTo(ReplicaAlarms replicaAlarms) {
         alarms = replicaAlarms;
         return this;
     }
 
     /**
-     * Makes the files of a copy, all of them without bytes.
+     * Creates the files of a new copy, all empty.
      *
-     * @throws IOException also when there is no room for them, or one would be elsewhere
+     * @throws IOException if an I/O error occurs, the disk is too full, or a path leads outside the
+     *     copy's directory
      */
     void begin(List<StoreFile> files) throws IOException {
         delete(incoming);
         long bytes = files.stream().mapToLong(StoreFile::length).sum();
-        long room = Files.getFileStore(folder).getUsableSpace() - ROOM_LEFT_BYTES;
+        long room = Files.getFileStore(directory).getUsableSpace() - RESERVE_BYTES;
         if (bytes > room) {
             String problem =
                     "the snapshot needs "
@@ -134,11 +138,11 @@ final class IncomingStore {
     }
 
     /**
-     * Makes everything durable.
+     * Fsyncs all files and directories of the copy.
      *
-     * @throws IOException also when a file is not as long as it should be
+     * @throws IOException if an I/O error occurs or a file has the wrong length
      */
-    void force(List<StoreFile> files) throws IOException {
+    void fsync(List<StoreFile> files) throws IOException {
         for (StoreFile file : files) {
             if (Files.size(path(file)) != file.length()) {
                 throw new IOException(path(file) + " is not " + file.length() + " bytes long");
@@ -149,21 +153,23 @@ final class IncomingStore {
                 DurableFiles.fsync(path);
             }
         }
-        DurableFiles.fsync(folder);
+        DurableFiles.fsync(directory);
     }
 
-    /** From now on the copy is the replica's store. */
+    /**
+     * Durably marks the copy as the replica's store, to be installed by the next {@link #install}.
+     */
     void accept(boolean isOldStoreDamaged) {
         try {
-            DurableFiles.replace(isOldStoreDamaged ? damaged : unchecked, file -> {});
-            DurableFiles.replace(whole, file -> {});
+            DurableFiles.replace(isOldStoreDamaged ? damagedMarker : uncheckedMarker, file -> {});
+            DurableFiles.replace(completeMarker, file -> {});
         } catch (IOException e) {
             throw new WaystationException(
                     Category.ERROR, "The copy in " + incoming + " cannot be accepted: " + e, e);
         }
     }
 
-    /** Removes a copy that is not wanted. */
+    /** Deletes a copy that is no longer needed. */
     void discard() {
         try {
             delete(incoming);
@@ -174,31 +180,33 @@ final class IncomingStore {
     }
 
     /**
-     * Puts a copy that was accepted in the place of the store, and removes any other. The store is
-     * not open.
+     * Installs an accepted copy in place of the store, and deletes a copy that was not accepted.
+     * The store must be closed.
      *
-     * @param isRedundant tests the directory of the old store once the copy is in its place
-     * @throws WaystationException ({@code FATAL}) when that fails; another try goes on with it
+     * @param isRedundant tests whether the old store's directory can be deleted; called once the
+     *     copy is in place
+     * @throws WaystationException ({@code FATAL}) if the installation fails; another call resumes
+     *     it
      */
-    void settle(GroupName group, Predicate<Path> isRedundant) {
+    void install(GroupName group, Predicate<Path> isRedundant) {
         try {
-            if (Files.exists(whole)) {
+            if (Files.exists(completeMarker)) {
                 Files.createDirectories(replaced);
                 DurableFiles.fsync(incoming);
-                for (Path old : list(folder)) {
+                for (Path old : list(directory)) {
                     if (KEPT.stream().noneMatch(old::endsWith)) {
-                        move(old, replaced.resolve(folder.relativize(old)));
+                        move(old, replaced.resolve(directory.relativize(old)));
                     }
                 }
-                DurableFiles.fsync(folder);
-                move(whole, cleared);
+                DurableFiles.fsync(directory);
+                move(completeMarker, clearedMarker);
                 DurableFiles.fsync(incoming);
             }
-            if (Files.exists(cleared)) {
+            if (Files.exists(clearedMarker)) {
                 for (Path part : list(data)) {
-                    move(part, folder.resolve(data.relativize(part)));
+                    move(part, directory.resolve(data.relativize(part)));
                 }
-                DurableFiles.fsync(folder);
+                DurableFiles.fsync(directory);
                 if (Files.exists(replaced)) {
                     dispose(group, isRedundant);
                 }
@@ -213,17 +221,17 @@ final class IncomingStore {
     }
 
     private void dispose(GroupName group, Predicate<Path> isRedundant) throws IOException {
-        // Compared only once: LMDB aborts the process on some damaged pages.
-        boolean mayCompare = Files.exists(unchecked);
+        // Compare at most once, because LMDB aborts the process on some damaged pages.
+        boolean mayCompare = Files.exists(uncheckedMarker);
         beforeChange.run();
-        DurableFiles.delete(unchecked);
+        DurableFiles.delete(uncheckedMarker);
         if (mayCompare && isRedundant.test(replaced)) {
             move(replaced, incoming.resolve("redundant"));
             return;
         }
         beforeChange.run();
-        boolean isDamaged = Files.exists(damaged);
-        RetainedStores.beside(folder)
+        boolean isDamaged = Files.exists(damagedMarker);
+        RetainedStores.beside(directory)
                 .retain(
                         group,
                         replaced,
@@ -239,7 +247,7 @@ final class IncomingStore {
         DurableFiles.move(from, to);
     }
 
-    /** A folder with all that is in it; nothing when it is not there. */
+    /** Deletes a file or directory recursively, if it exists. */
     private void delete(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             for (Path part : list(path)) {
@@ -253,7 +261,7 @@ final class IncomingStore {
     private static List<Path> list(Path path) throws IOException {
         try (Stream<Path> parts = Files.list(path)) {
             return parts.sorted().toList();
-        } catch (NoSuchFileException nothingThere) {
+        } catch (NoSuchFileException missing) {
             return List.of();
         }
     }

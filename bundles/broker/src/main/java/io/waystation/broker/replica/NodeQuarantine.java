@@ -45,12 +45,16 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     private final StoreEntry.Services services;
     private final SerialExecutor poller;
 
-    /** By id; they keep the index of their store. */
+    /**
+     * The retained stores by id. They are cached because each entry holds the index of its store.
+     */
     private final Map<String, StoreEntry> stores = new ConcurrentHashMap<>();
 
     private volatile List<ReplicaAlarm> alarms = List.of();
 
     /**
+     * Starts polling for entries that raise the alarm.
+     *
      * @param groups the directory that contains the stores of all groups
      */
     public NodeQuarantine(Path groups, GroupStoreProvider provider, NodeEnvironment environment) {
@@ -65,7 +69,10 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
         poller.execute(this::poll);
     }
 
-    /** Lists directories only: tails first, then stores. */
+    /**
+     * Returns all entries, tails first and then stores. Only lists directories, without reading any
+     * file.
+     */
     private synchronized List<QuarantineEntry> entries() {
         List<QuarantineEntry> entries = new ArrayList<>();
         for (Path directory : RetainedStores.children(groups)) {
@@ -80,7 +87,7 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
         for (RetainedStore store : services.directories().list()) {
             entries.add(stores.computeIfAbsent(store.id(), _ -> new StoreEntry(store, services)));
         }
-        // An id is free again once its directory is gone.
+        // Drop the entries of deleted stores, because their ids can be reused.
         stores.values().retainAll(entries);
         return entries;
     }

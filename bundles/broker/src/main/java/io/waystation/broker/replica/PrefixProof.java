@@ -12,12 +12,16 @@ import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a replaced log can be deleted, because the log that replaces it continues it. */
+/**
+ * Decides whether a replaced log can be deleted safely, which is the case if it is a prefix of its
+ * replacement.
+ */
 final class PrefixProof {
     private PrefixProof() {}
 
     /**
-     * Returns whether the replacement continues the old log. The answer is no if that is unknown.
+     * Returns whether the old log is a prefix of the replacement. Returns false if that cannot be
+     * determined.
      *
      * @param lastIndex the old log's last frame that is not in a quarantined tail
      */
@@ -47,9 +51,9 @@ final class PrefixProof {
     }
 
     /**
-     * For logs without a lineage: whether retention has deleted the replacement's records up to the
-     * old log's end. Only an unclean election or a restore takes committed records back, and both
-     * show in the term.
+     * Returns whether retention has deleted the replacement's records up to the old log's end. Used
+     * for logs without a lineage. Only an unclean election or a restore discards committed records,
+     * and both are visible in the term.
      */
     private static boolean expired(long endPosition, Term term, MessageLog replacement) {
         LogBounds bounds = replacement.bounds();

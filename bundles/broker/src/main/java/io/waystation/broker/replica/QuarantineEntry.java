@@ -14,22 +14,31 @@ interface QuarantineEntry {
 
     GroupName group();
 
-    /** Whether it is proven that nothing in the entry was acknowledged. */
+    /**
+     * Returns whether it is certain that no message in the entry was acknowledged to a producer.
+     */
     default boolean isUnacknowledged() {
         return false;
     }
 
     /**
-     * Describes the entry, also if it is unreadable.
+     * Describes the entry, even if it is unreadable.
      *
-     * @param deadlineNs by the monotonic clock, after which a slow count is reported as unknown
+     * @param deadlineNs the monotonic time after which an unfinished message count is reported as
+     *     unknown
      */
     KeptTail describe(long deadlineNs);
 
-    /** Reads the messages from a number on, until the predicate returns false. */
+    /**
+     * Reads the messages, starting with message number {@code from}, until the predicate returns
+     * false.
+     */
     void read(long from, Predicate<KeptMessage> messages) throws IOException;
 
-    /** Returns what {@link #read} skips; empty if nothing. */
+    /**
+     * Returns a description of the data that {@link #read} skips, or an empty string if it skips
+     * nothing.
+     */
     default String omission() {
         return "";
     }

@@ -24,37 +24,45 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tails that this replica cut off its log, a {@linkplain QuarantinedTail file} each, up to a bound
- * of bytes. A tail without records is not kept: there is nothing in it. Written on the group's
- * executor; listing is for any thread.
+ * Stores the tails that this replica has truncated from its log, one {@linkplain QuarantinedTail
+ * file} each, up to a size limit. A tail without records is not stored. Writes are confined to the
+ * group's executor; listing is thread-safe.
  */
 public final class QuarantineFolder implements Quarantine {
-    /** Of the folder, in that of the replica's data. */
+    /** The name of the quarantine directory within the replica's data directory. */
     public static final String NAME = "quarantine";
 
-    /** The kind of the alarm of a replica that waits for room to keep its data. */
+    /**
+     * The kind of the alarm that is raised while a replica waits for space to quarantine its data.
+     */
     public static final String FULL_ALARM = "QUARANTINE_FULL";
 
-    /** A waiting replica retries more often, so the alarm ends only when it no longer waits. */
+    /**
+     * The lifetime of that alarm. A waiting replica renews it more often, so it expires only when
+     * the wait is over.
+     */
     private static final long FULL_ALARM_MS = 60_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(QuarantineFolder.class);
 
-    private final Path folder;
+    private final Path directory;
     private final long bytesMax;
     private @Nullable String refusedName;
     private volatile ReplicaAlarms alarms = ReplicaAlarms.NONE;
 
     /**
-     * @param folder made when it is first needed
-     * @param bytesMax of all its files; a tail for which there is no room is not cut
+     * Creates the quarantine.
+     *
+     * @param directory the directory, which is created on first use
+     * @param bytesMax the size limit for all files; the log is not truncated if its tail does not
+     *     fit
      */
-    public QuarantineFolder(Path folder, long bytesMax) {
-        this.folder = folder;
+    public QuarantineFolder(Path directory, long bytesMax) {
+        this.directory = directory;
         this.bytesMax = bytesMax;
     }
 
-    /** Sets where the lack of room is reported. */
+    /** Sets the alarms on which a full quarantine is reported. */
     public QuarantineFolder reportingTo(ReplicaAlarms replicaAlarms) {
         alarms = replicaAlarms;
         return this;
@@ -66,9 +74,10 @@ public final class QuarantineFolder implements Quarantine {
     }
 
     /**
-     * Keeps a tail of a log together with its {@linkplain TailRecords context}.
+     * Stores a log tail together with its {@linkplain TailRecords context}.
      *
-     * @param isUnacknowledged as for {@link #keepUnacknowledged}
+     * @param isUnacknowledged whether none of its messages was acknowledged; see {@link
+     *     #keepUnacknowledged}
      */
     public void keepWithContext(
             Term term, Iterable<LogFrame> tail, MessageLog log, boolean isUnacknowledged) {
@@ -93,13 +102,13 @@ public final class QuarantineFolder implements Quarantine {
         if (first == null || last == null || lastRecord == null) {
             return;
         }
-        if (firstKept(folder, last, lastRecord) <= first.index()) {
+        if (firstKept(directory, last, lastRecord) <= first.index()) {
             return;
         }
         String name = unusedName(first.index() + "-" + last.index() + "-" + last.term());
-        Path marker = unacknowledgedMarker(folder.resolve(name));
+        Path marker = unacknowledgedMarker(directory.resolve(name));
         try {
-            // An earlier release removes a tail without its marker.
+            // Delete a stale marker: earlier releases leave it behind when they remove a tail.
             Files.deleteIfExists(marker);
             keep(
                     name,
@@ -108,7 +117,8 @@ public final class QuarantineFolder implements Quarantine {
                     tail,
                     context);
             if (isUnacknowledged) {
-                // Not fsynced: without it, the tail merely raises the alarm.
+                // The marker is not fsynced. If it is lost, the tail only raises an unnecessary
+                // alarm.
                 Files.createFile(marker);
             }
         } catch (IOException e) {
@@ -123,7 +133,7 @@ public final class QuarantineFolder implements Quarantine {
 
     private String unusedName(String base) {
         String name = base + QuarantinedTail.SUFFIX;
-        for (int number = 2; Files.exists(folder.resolve(name)); number++) {
+        for (int number = 2; Files.exists(directory.resolve(name)); number++) {
             name = base + "-" + number + QuarantinedTail.SUFFIX;
         }
         return name;
@@ -136,8 +146,8 @@ public final class QuarantineFolder implements Quarantine {
             Iterable<LogFrame> tail,
             Iterable<LogFrame> context)
             throws IOException {
-        Path path = folder.resolve(name);
-        Files.createDirectories(folder);
+        Path path = directory.resolve(name);
+        Files.createDirectories(directory);
         long bytes = tailBytes;
         long contextFrames = 0;
         for (LogFrame frame : context) {
@@ -160,7 +170,7 @@ public final class QuarantineFolder implements Quarantine {
                             + " are in use");
         }
         if (contextFrames > 0) {
-            // Written first, because the tail's file marks both as complete.
+            // Write the context first, because the tail's file marks both as complete.
             QuarantinedTail.Header head = new QuarantinedTail.Header(header.term(), contextFrames);
             DurableFiles.replace(
                     TailRecords.contextFile(path),
@@ -181,9 +191,9 @@ public final class QuarantineFolder implements Quarantine {
      * {@code Long.MAX_VALUE}. After a restore or a rollback, index and term can repeat with other
      * content, so the last records are compared too.
      */
-    private static long firstKept(Path folder, LogFrame last, LogFrame lastRecord) {
+    private static long firstKept(Path directory, LogFrame last, LogFrame lastRecord) {
         String end = "-" + last.index() + "-" + last.term();
-        return RetainedStores.children(folder).stream()
+        return RetainedStores.children(directory).stream()
                 .filter(file -> file.toString().endsWith(QuarantinedTail.SUFFIX))
                 .filter(file -> String.valueOf(file.getFileName()).contains(end))
                 .filter(file -> lastRecord.equals(QuarantinedTail.lastRecord(file)))
@@ -193,22 +203,25 @@ public final class QuarantineFolder implements Quarantine {
     }
 
     /** Returns the last frame of a log that is not in one of the tails in a directory. */
-    static long lastIndexOutside(Path folder, MessageLog log) {
+    static long lastIndexOutside(Path directory, MessageLog log) {
         long lastIndex = log.bounds().lastIndex();
         LogFrame last = log.read(lastIndex);
         LogFrame lastRecord = PrefixProof.lastRecord(log, lastIndex);
         return last == null || lastRecord == null
                 ? lastIndex
-                : Math.min(lastIndex, firstKept(folder, last, lastRecord) - 1);
+                : Math.min(lastIndex, firstKept(directory, last, lastRecord) - 1);
     }
 
     private static long first(String name) {
         return Long.parseLong(name.substring(0, name.indexOf('-')));
     }
 
-    /** Says once for each tail that it cannot be kept. */
-    private WaystationException refused(String name, String why) {
-        String message = "No room in " + folder + " for " + name + ": " + why;
+    /**
+     * Raises the alarm and returns the exception for a tail that cannot be stored. The error is
+     * logged once per tail.
+     */
+    private WaystationException refused(String name, String reason) {
+        String message = "No room in " + directory + " for " + name + ": " + reason;
         if (!name.equals(refusedName)) {
             refusedName = name;
             LOG.error(
@@ -229,7 +242,7 @@ public final class QuarantineFolder implements Quarantine {
         alarms.raise(new ReplicaAlarm(FULL_ALARM, subject, 0, message), FULL_ALARM_MS);
     }
 
-    /** What is kept, by name. */
+    /** Returns the quarantined tails, sorted by file name. */
     public List<QuarantinedTail> list() {
         try {
             List<QuarantinedTail> tails = new ArrayList<>();
@@ -238,16 +251,16 @@ public final class QuarantineFolder implements Quarantine {
             }
             return tails;
         } catch (IOException e) {
-            throw new WaystationException(Category.ERROR, "Cannot read " + folder + ": " + e, e);
+            throw new WaystationException(Category.ERROR, "Cannot read " + directory + ": " + e, e);
         }
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(QuarantinedTail.SUFFIX))
                     .sorted()
                     .toList();
-        } catch (NoSuchFileException nothingYet) {
+        } catch (NoSuchFileException missing) {
             return List.of();
         }
     }

@@ -20,19 +20,21 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * A tail that was cut off a log, in a file of its own. Big-endian: magic (int64), term of the
- * mastership for which it was cut (int64), count of frames (int64), CRC-32C of these 24 bytes
- * (int32); then each frame: index (int64), term (int64), kind (int8), length of the payload
- * (int32), CRC-32C of these 21 bytes and the payload (int32), payload.
+ * A truncated log tail, stored in its own file.
  *
- * @param cutBy term of the mastership for which it was cut
- * @param firstIndex of its frames
- * @param lastIndex of its frames
- * @param lastTerm of its last frame: of the mastership that wrote it
- * @param messages in its records, those that wait for their time or their transaction among them
- * @param firstTimeMs store time of its first record
- * @param lastTimeMs store time of its last record
- * @param bytes of the file
+ * <p>The format is big-endian. The header has a magic number (int64), the term of the master that
+ * caused the truncation (int64), the frame count (int64) and a CRC-32C of these 24 bytes (int32).
+ * Each frame has its index (int64), term (int64), kind (int8), payload length (int32), a CRC-32C of
+ * these 21 bytes and the payload (int32), and the payload.
+ *
+ * @param cutBy the term of the master that caused the truncation
+ * @param firstIndex the index of the first frame
+ * @param lastIndex the index of the last frame
+ * @param lastTerm the term in which the last frame was written
+ * @param messages the number of messages, including scheduled and half messages
+ * @param firstTimeMs the store time of the first record
+ * @param lastTimeMs the store time of the last record
+ * @param bytes the size of the file
  */
 public record QuarantinedTail(
         Path file,
@@ -44,7 +46,7 @@ public record QuarantinedTail(
         long firstTimeMs,
         long lastTimeMs,
         long bytes) {
-    /** Of its file's name. */
+    /** The file name suffix of a tail. */
     static final String SUFFIX = ".tail";
 
     static final int HEADER_LENGTH = 3 * Long.BYTES + Integer.BYTES;
@@ -54,13 +56,13 @@ public record QuarantinedTail(
     private static final int CHECKED_FRAME_LENGTH = 2 * Long.BYTES + 1 + Integer.BYTES;
     private static final int FRAME_HEADER_LENGTH = CHECKED_FRAME_LENGTH + Integer.BYTES;
 
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     private static final Set<Integer> MESSAGES =
             Set.of(EntryKind.MESSAGE, EntryKind.TIMER, EntryKind.HALF, EntryKind.JMS_PAYLOAD);
 
     record Header(Term term, long frames) {}
 
-    /** What a frame takes in the file. */
+    /** Returns the encoded size of a frame in the file. */
     static long length(LogFrame frame) {
         return (long) FRAME_HEADER_LENGTH + frame.payload().remaining();
     }
@@ -72,7 +74,7 @@ public record QuarantinedTail(
                         .putLong(MAGIC)
                         .putLong(header.term.value())
                         .putLong(header.frames);
-        write(file, head.putInt(crc(head, CHECKED_HEADER_LENGTH, NOTHING)).flip());
+        write(file, head.putInt(crc(head, CHECKED_HEADER_LENGTH, EMPTY)).flip());
         for (LogFrame frame : frames) {
             ByteBuffer payload = frame.payload().duplicate();
             ByteBuffer out =
@@ -87,9 +89,9 @@ public record QuarantinedTail(
     }
 
     /**
-     * Reads all of a file for what it holds.
+     * Reads an entire file and returns its summary.
      *
-     * @throws IOException also when it is damaged
+     * @throws IOException if the file cannot be read or is corrupt
      */
     static QuarantinedTail read(Path path) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
@@ -109,10 +111,11 @@ public record QuarantinedTail(
     }
 
     /**
-     * Hands over its frames in order.
+     * Passes the tail's frames to a visitor in order.
      *
-     * @param frames answers whether it wants another one
-     * @throws IOException also when it is damaged; the frames before that were handed over
+     * @param frames the visitor, which returns false to stop
+     * @throws IOException if the file cannot be read or is corrupt; the frames before the error
+     *     have been visited
      */
     public void forEach(Predicate<LogFrame> frames) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -143,15 +146,14 @@ public record QuarantinedTail(
             throws IOException {
         ByteBuffer head = read(file, HEADER_LENGTH);
         if (head.getLong(0) != MAGIC
-                || head.getInt(CHECKED_HEADER_LENGTH)
-                        != crc(head, CHECKED_HEADER_LENGTH, NOTHING)) {
+                || head.getInt(CHECKED_HEADER_LENGTH) != crc(head, CHECKED_HEADER_LENGTH, EMPTY)) {
             throw new IOException(path + " is not a quarantined tail");
         }
         Header header =
                 new Header(new Term(head.getLong(Long.BYTES)), head.getLong(2 * Long.BYTES));
-        boolean isWanted = true;
-        for (long i = 0; i < header.frames && isWanted; i++) {
-            isWanted = frames.test(readFrame(path, file));
+        boolean shouldContinue = true;
+        for (long i = 0; i < header.frames && shouldContinue; i++) {
+            shouldContinue = frames.test(readFrame(path, file));
         }
         return header;
     }
@@ -199,7 +201,7 @@ public record QuarantinedTail(
         }
     }
 
-    /** How many messages are in frames. */
+    /** Returns the number of messages in the given frames. */
     public static long messages(Iterable<LogFrame> frames) {
         long messages = 0;
         for (LogFrame frame : frames) {
@@ -219,7 +221,7 @@ public record QuarantinedTail(
         return messages;
     }
 
-    /** Counts what is handed over. */
+    /** Accumulates the summary of the frames that it visits. */
     private static final class Summary implements Predicate<LogFrame> {
         private long firstIndex;
         private long lastIndex;

@@ -30,8 +30,8 @@ public final class Rebuilds {
     }
 
     /**
-     * Rebuilds a replica that cannot follow the log, unless it can by the time the copy is
-     * complete.
+     * Rebuilds a replica that is too far behind to replicate the log. The copy is discarded if the
+     * replica can replicate again by the time it is complete.
      */
     public void rebuildLagging(NodeId master) {
         Runnable reopen = whenRebuilt;
@@ -40,7 +40,10 @@ public final class Rebuilds {
         }
     }
 
-    /** Rebuilds a replica that has stopped and has quarantined what only it holds. */
+    /**
+     * Rebuilds a stopped replica that has already quarantined the records that no other replica
+     * has.
+     */
     public void rebuildStopped(NodeId master) {
         rebuildStopped(master, false);
     }
@@ -75,7 +78,7 @@ public final class Rebuilds {
         } catch (WaystationException e) {
             LOG.error("Group {}: {}", engine.setup().group(), e.getMessage());
         }
-        // After a failure the old store is reopened and requests another copy.
+        // Reopen even after a failure: the old store then requests another copy.
         reopen.run();
     }
 }

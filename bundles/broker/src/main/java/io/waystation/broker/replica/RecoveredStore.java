@@ -20,7 +20,10 @@ import java.nio.file.Path;
 public final class RecoveredStore {
     private RecoveredStore() {}
 
-    /** Does nothing for any other store. Call it before the store is opened; it is idempotent. */
+    /**
+     * Commits the log if the store has the recovery marker, and otherwise does nothing. Call before
+     * the store is opened. Idempotent.
+     */
     public static void complete(GroupStoreProvider stores, GroupName group, Path directory) {
         Path marker = directory.resolve(QuorumRecovery.COMMIT_MARKER);
         if (Files.notExists(marker)) {

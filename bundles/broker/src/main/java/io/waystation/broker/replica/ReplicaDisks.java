@@ -71,7 +71,7 @@ public final class ReplicaDisks implements AutoCloseable {
         }
         GroupStatus status = engine.status();
         if (status.role() == GroupStatus.Role.MASTER) {
-            // A replica that is out of sync would not apply the trim.
+            // Consider only in-sync replicas, because the others would not apply the trim.
             engine.retentionControl()
                     .reportSlaveDisk(
                             status.inSync().stream()

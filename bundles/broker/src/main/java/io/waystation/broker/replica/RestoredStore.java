@@ -35,8 +35,8 @@ public final class RestoredStore {
     private RestoredStore() {}
 
     /**
-     * Does nothing for any other store. Call it before the store is opened; it resumes after a
-     * crash.
+     * Replays the restore log if the store has one, and otherwise does nothing. Call before the
+     * store is opened. Resumes after a crash.
      *
      * @return whether the store was being restored
      * @throws StoreDamagedException if the restore log is damaged
@@ -95,11 +95,14 @@ public final class RestoredStore {
         if (Files.exists(pending)) {
             holds.put(
                     "a restore whose settings are not imported yet",
-                    (wanted, isDiskPressure) -> Files.exists(pending) ? 0 : wanted);
+                    (trimPosition, isDiskPressure) -> Files.exists(pending) ? 0 : trimPosition);
         }
     }
 
-    /** The journal refuses frames while the store's background writer catches up. */
+    /**
+     * Appends a frame with retries, because the journal rejects frames while the store's background
+     * writer catches up.
+     */
     private static void add(LogReplay replay, LogFrame frame) {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -16,7 +16,7 @@ import java.util.Locale;
 public record RetainedStore(
         String id, GroupName group, Cause cause, String detail, long retainedAtMs, Path directory) {
 
-    /** What took a store out of use. The names are part of the directory names. */
+    /** The reason why a store was retired. The names are part of the directory names. */
     public enum Cause {
         /** The replica was removed from this node, or its group was deleted. */
         REMOVED,

@@ -45,9 +45,7 @@ public final class RetainedStores {
 
     private final Path groups;
 
-    /**
-     * @param groups the directory that contains the stores of all groups
-     */
+    /** Creates an instance for the directory that contains the stores of all groups. */
     public RetainedStores(Path groups) {
         this.groups = groups;
     }
@@ -105,7 +103,10 @@ public final class RetainedStores {
         return directories().stream().filter(RetainedStores::holdsStore).toList();
     }
 
-    /** As {@link #list}, plus the directories that hold only the tails of a removed store. */
+    /**
+     * Returns the same as {@link #list}, plus the directories that hold only the tails of a removed
+     * store.
+     */
     List<RetainedStore> directories() {
         List<RetainedStore> found = new ArrayList<>();
         for (Path directory : children(groups)) {
@@ -128,7 +129,10 @@ public final class RetainedStores {
         return found;
     }
 
-    /** While a seed is installed, the old store passes through that directory. */
+    /**
+     * Returns whether a seed from the other site is being installed. The old store is then only
+     * temporarily in the seed directory.
+     */
     private static boolean isSwapping(Path seedDirectory) {
         try {
             return Files.readString(seedDirectory.resolve("seed")).contains("RETIRED");
@@ -173,7 +177,10 @@ public final class RetainedStores {
         }
     }
 
-    /** Records the time of a store that has no reason file, before opening it changes the time. */
+    /**
+     * Records the retention time of a store that has no reason file. Call before opening the store,
+     * which changes the directory's modification time.
+     */
     void pinTime(RetainedStore store) {
         Path file = store.directory().resolve(DETAIL);
         try {
@@ -191,7 +198,7 @@ public final class RetainedStores {
         return name.matches(GROUP);
     }
 
-    /** Deletes the directory of a removed store once it holds no tail either. */
+    /** Deletes the directory of a removed store if no quarantined tail is left in it. */
     static void prune(Path directory) throws IOException {
         Path tails = directory.resolve(QuarantineFolder.NAME);
         if (children(directory).stream().allMatch(tails::equals)

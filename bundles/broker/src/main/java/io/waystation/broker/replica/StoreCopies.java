@@ -1,8 +1,8 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.replica.CopyFetch.State;
-import io.waystation.broker.replica.CopyMessage.Offer;
-import io.waystation.broker.replica.CopyMessage.Piece;
+import io.waystation.broker.replica.CopyMessage.Chunk;
+import io.waystation.broker.replica.CopyMessage.FileList;
 import io.waystation.broker.replica.CopyMessage.Refusal;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -25,19 +25,22 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies of a replica's store between nodes, on a channel and a thread of their own: gives copies
- * of this one's, and fetches another's that takes its place at the next start. Thread-safe; the
- * store is open as long as this is.
+ * Transfers store snapshots between nodes, on a dedicated channel and thread. It serves snapshots
+ * of this replica's store, and downloads another replica's store to replace this one when the group
+ * is next opened. Thread-safe. The store must stay open until this object is closed.
  */
 public final class StoreCopies implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCopies.class);
     private static final String OUTGOING = "outgoing";
 
-    /** Requests of the one that copies from here, and pieces that come: a window's worth each. */
+    /**
+     * The capacity of the task queue. It must hold one window of incoming chunk requests and one
+     * window of incoming chunks.
+     */
     private static final int TASKS_MAX = 64;
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long TRY_AGAIN_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final GroupName group;
     private final NodeEnvironment environment;
@@ -46,49 +49,58 @@ public final class StoreCopies implements AutoCloseable {
     private final NodeChannel channel;
     private final CopyServer server;
     private @Nullable CopyFetch fetch;
-    private @Nullable Runnable whenWhole;
-    private long tryFromNs;
+    private @Nullable Runnable onComplete;
+    private long retryAtNs;
 
     /**
-     * @param folder of the store
+     * Opens the channel and starts serving snapshots.
+     *
+     * @param directory the store's directory
      */
     public StoreCopies(
             GroupName group,
-            Path folder,
+            Path directory,
             GroupStore store,
             NodeTransport transport,
             NodeEnvironment environment,
             ReplicaAlarms alarms) {
         this.group = group;
         this.environment = environment;
-        this.incoming = new IncomingStore(folder).reportingTo(alarms);
+        this.incoming = new IncomingStore(directory).reportingTo(alarms);
         executor = environment.executor("group-" + group + "-copies", TASKS_MAX);
-        tryFromNs = environment.clock().monotonicNs();
+        retryAtNs = environment.clock().monotonicNs();
         server =
                 new CopyServer(
-                        store::snapshot, folder.resolve(OUTGOING), this::send, environment.clock());
-        channel = transport.open("store/" + group, new Received());
+                        store::snapshot,
+                        directory.resolve(OUTGOING),
+                        this::send,
+                        environment.clock());
+        channel = transport.open("store/" + group, new Listener());
         executor.schedule(TICK_NS, this::tick);
     }
 
     /**
-     * Ends what was begun with a copy that was accepted, and removes what is left of any other.
-     * Before the store is opened.
+     * Installs an accepted copy, and deletes the remains of any other. Call before the store is
+     * opened.
      *
-     * @throws WaystationException ({@code FATAL}) when that fails
+     * @throws WaystationException ({@code FATAL}) if the installation fails
      */
-    public static void settle(GroupStoreProvider stores, GroupName group, Path folder) {
-        new IncomingStore(folder).settle(group, old -> isRedundant(stores, group, old, folder));
+    public static void installPending(GroupStoreProvider stores, GroupName group, Path directory) {
+        new IncomingStore(directory)
+                .install(group, old -> isRedundant(stores, group, old, directory));
     }
 
-    /** Whether each record of the old store is in the new one, in a quarantined tail or expired. */
+    /**
+     * Returns whether every record of the old store is in the new store or a quarantined tail, or
+     * has expired.
+     */
     private static boolean isRedundant(
-            GroupStoreProvider stores, GroupName group, Path oldFolder, Path folder) {
-        try (GroupStore old = stores.open(group, oldFolder);
-                GroupStore copy = stores.open(group, folder)) {
+            GroupStoreProvider stores, GroupName group, Path oldDirectory, Path directory) {
+        try (GroupStore old = stores.open(group, oldDirectory);
+                GroupStore copy = stores.open(group, directory)) {
             long lastIndex =
                     QuarantineFolder.lastIndexOutside(
-                            folder.resolve(QuarantineFolder.NAME), old.log());
+                            directory.resolve(QuarantineFolder.NAME), old.log());
             return PrefixProof.holds(old, lastIndex, copy);
         } catch (WaystationException e) {
             LOG.warn(
@@ -100,17 +112,18 @@ public final class StoreCopies implements AutoCloseable {
     }
 
     /**
-     * Fetches a copy of another node's store, unless that is under way, or has failed a moment ago.
+     * Downloads a copy of another node's store, unless a download is in progress or has failed in
+     * the last few seconds.
      *
-     * @param whole called on a thread of this when all of it is here and durable; then either
-     *     {@link #accept} or {@link #discard} is called
+     * @param completion called on this object's thread when the copy is complete and durable; the
+     *     caller must then call {@link #accept} or {@link #discard}
      */
-    public void fetch(NodeId from, Runnable whole) {
+    public void fetch(NodeId from, Runnable completion) {
         executor.execute(
                 () -> {
-                    if (fetch == null && environment.clock().monotonicNs() - tryFromNs >= 0) {
+                    if (fetch == null && environment.clock().monotonicNs() - retryAtNs >= 0) {
                         LOG.info("Rebuilding the replica of group {} from node {}", group, from);
-                        whenWhole = whole;
+                        onComplete = completion;
                         fetch =
                                 new CopyFetch(
                                         from,
@@ -123,20 +136,20 @@ public final class StoreCopies implements AutoCloseable {
     }
 
     /**
-     * The copy takes the store's place at the next {@link #settle}.
+     * Marks the downloaded copy to replace the store at the next {@link #installPending}.
      *
-     * @throws WaystationException ({@code ERROR}) when that cannot be written down
+     * @throws WaystationException ({@code ERROR}) if the marker cannot be written
      */
     public void accept(boolean isOldStoreDamaged) {
         incoming.accept(isOldStoreDamaged);
     }
 
-    /** The copy is not wanted. */
-    public void discard(String why) {
-        executor.execute(() -> giveUp("it is not used: " + why));
+    /** Deletes a downloaded copy that is no longer needed. */
+    public void discard(String reason) {
+        executor.execute(() -> abortFetch("it is not used: " + reason));
     }
 
-    /** Waits for what is under way with the disk. */
+    /** Closes the channel and waits for the disk operation in progress. */
     @Override
     public void close() {
         channel.close();
@@ -153,7 +166,7 @@ public final class StoreCopies implements AutoCloseable {
         server.tick();
         if (fetch != null) {
             fetch.tick();
-            look(fetch);
+            checkFetch(fetch);
         }
     }
 
@@ -165,44 +178,46 @@ public final class StoreCopies implements AutoCloseable {
             LOG.warn("Group {}: node {} sent {}", group, from, e.getMessage());
             return;
         }
-        if (!(message instanceof Offer || message instanceof Piece || message instanceof Refusal)) {
+        if (!(message instanceof FileList
+                || message instanceof Chunk
+                || message instanceof Refusal)) {
             server.receive(from, message);
         } else if (fetch != null) {
             fetch.receive(from, message);
-            look(fetch);
+            checkFetch(fetch);
         }
     }
 
-    private void look(CopyFetch current) {
-        Runnable waiting = whenWhole;
+    private void checkFetch(CopyFetch current) {
+        Runnable waiting = onComplete;
         if (current.state() == State.FAILED) {
-            giveUp(current.failure());
-        } else if (current.state() == State.WHOLE && waiting != null) {
-            whenWhole = null;
+            abortFetch(current.failure());
+        } else if (current.state() == State.COMPLETE && waiting != null) {
+            onComplete = null;
             LOG.info("Group {}: the snapshot from node {} is complete", group, current.from());
             waiting.run();
         }
     }
 
-    private void giveUp(String why) {
+    private void abortFetch(String reason) {
         if (fetch != null) {
             LOG.warn(
                     "Group {}: failed to download a snapshot from node {}: {}",
                     group,
                     fetch.from(),
-                    why);
+                    reason);
             fetch = null;
-            tryFromNs = environment.clock().monotonicNs() + TRY_AGAIN_NS;
+            retryAtNs = environment.clock().monotonicNs() + RETRY_DELAY_NS;
             incoming.discard();
         }
     }
 
-    private final class Received implements ChannelListener {
+    private final class Listener implements ChannelListener {
         @Override
         public void received(NodeId from, ByteBuffer message) {
             ByteBuffer copy =
                     ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip();
-            // What is not taken here is sent again.
+            // If the task queue is full, the message is dropped and the downloading node retries.
             executor.execute(() -> receive(from, copy));
         }
 
@@ -212,7 +227,7 @@ public final class StoreCopies implements AutoCloseable {
                     () -> {
                         if (fetch != null) {
                             fetch.disconnected(peer);
-                            look(fetch);
+                            checkFetch(fetch);
                         }
                     });
         }

@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  * background pass that builds its {@link StoreIndex}.
  */
 final class StoreEntry implements QuarantineEntry {
-    /** A request fails after this time, well before its caller's timeout; the pass continues. */
+    /**
+     * How long a request waits for the index. It is well below the caller's timeout, and indexing
+     * continues afterwards.
+     */
     private static final long INDEX_WAIT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private static final String COUNTING = "its messages are still being counted";
@@ -50,9 +53,9 @@ final class StoreEntry implements QuarantineEntry {
     private volatile boolean isCancelled;
 
     /**
-     * What all retained stores of a node share.
+     * The services that all retained stores of a node share.
      *
-     * @param indexer runs the background passes
+     * @param indexer runs the background indexing passes
      */
     record Services(
             RetainedStores directories,

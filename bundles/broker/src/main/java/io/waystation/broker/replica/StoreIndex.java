@@ -39,7 +39,7 @@ final class StoreIndex {
 
     private final RecordMessages reader = RecordMessages.ofWholeLog();
 
-    /** The number of a frame's first message, and the frame's index. */
+    /** Maps the number of a frame's first message to the frame's index. */
     private final NavigableMap<Long, Long> checkpoints = new TreeMap<>();
 
     private final SortedSet<String> topics = new TreeSet<>();
@@ -69,7 +69,10 @@ final class StoreIndex {
         reader.readMoved(store, this::count);
     }
 
-    /** LMDB can abort the process on a damaged page that the scrub has not isolated. */
+    /**
+     * Scrubs the store before it is read, because LMDB can abort the process on a damaged page that
+     * the scrub has not isolated.
+     */
     private static void isolateDamage(GroupStore store, BooleanSupplier isCancelled) {
         try {
             for (StoreScrub scrub = store.scrub(); scrub.step() != StoreScrub.DONE; ) {
@@ -106,7 +109,7 @@ final class StoreIndex {
         return true;
     }
 
-    /** Returns null for a frame that is damaged. */
+    /** Reads a frame, or returns null if it is damaged. */
     static @Nullable LogFrame frame(MessageLog log, long index) {
         try {
             LogFrame frame = log.read(index);
@@ -120,7 +123,7 @@ final class StoreIndex {
         }
     }
 
-    /** Reads the messages of the same store from a number on. */
+    /** Reads the messages of the indexed store, starting with message number {@code from}. */
     void read(GroupStore store, long from, Predicate<KeptMessage> visitor) {
         Map.Entry<Long, Long> start = checkpoints.floorEntry(Math.max(0, from));
         long[] number = {start.getKey()};

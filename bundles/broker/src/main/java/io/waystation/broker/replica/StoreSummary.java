@@ -15,11 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a retained store holds. It is cached in the store's file {@code summary}: a version and then
- * these fields, one per line.
+ * A summary of a retained store's contents. It is cached in the store's file {@code summary}: a
+ * version and then these fields, one per line.
  *
- * @param messages {@link KeptTail#UNKNOWN} if the store has not been read
- * @param problem why it cannot be read completely; empty if it can
+ * @param messages the message count, or {@link KeptTail#UNKNOWN} if the store has not been read
+ * @param problem the reason why the store cannot be read completely; empty if it can
  */
 record StoreSummary(
         Term lastTerm,
@@ -55,7 +55,7 @@ record StoreSummary(
         }
     }
 
-    /** A full disk only costs another count, so a failure is logged. */
+    /** Writes the summary file. A failure is only logged, because the summary can be recomputed. */
     void save(Path directory) {
         String text =
                 "%s\n%s\n%s\n%s\n%s\n%s\n%s"

@@ -54,13 +54,19 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
         readJms(tail::forEach, new TailRecords(tail), envelopes);
     }
 
-    /** Hands frames to a visitor in order, until it returns false. */
+    /**
+     * A source of log frames, which passes them to a visitor in order until the visitor returns
+     * false.
+     */
     @FunctionalInterface
     interface Frames {
         void forEach(Predicate<LogFrame> visitor) throws IOException;
     }
 
-    /** Reads the JMS messages of any frames, given the lookup of their records by position. */
+    /**
+     * Reads the JMS messages in a source of frames, using a function that looks up records by log
+     * position.
+     */
     static void readJms(
             Frames frames,
             LongFunction<@Nullable BatchRecord> records,

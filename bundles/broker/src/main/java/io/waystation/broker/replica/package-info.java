@@ -1,4 +1,7 @@
-/** What a replica has on this node beside its log: who it is, and what it had to cut off. */
+/**
+ * Manages a replica's local data other than its log: its identity, its quarantine, store rebuilds
+ * from a peer, and restores.
+ */
 @NullMarked
 package io.waystation.broker.replica;
 

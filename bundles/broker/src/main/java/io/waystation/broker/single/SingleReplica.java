@@ -17,11 +17,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The one replica of a group of one. Its log is whole from the start, so nothing is decided. */
+/**
+ * The replica of a standalone group. Its log is authoritative, so there is no election or log
+ * reconciliation.
+ */
 final class SingleReplica implements Replica {
     private static final String TERM = "single-term";
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final ReplicaContext context;
     private Term term = Term.NONE;
@@ -58,13 +61,13 @@ final class SingleReplica implements Replica {
         isClosed = true;
     }
 
-    /** Once this term's first frame is durable, the log before it is committed too. */
+    /** Appends the term's first frame. Once it is durable, the log before it is committed too. */
     private void startTerm() {
         if (isClosed) {
             return;
         }
         try {
-            append(FrameKind.NO_OP, NOTHING, () -> context.listener().onMaster(term));
+            append(FrameKind.NO_OP, EMPTY, () -> context.listener().onMaster(term));
         } catch (WaystationException e) {
             if (e.category() != Category.RETRY) {
                 throw e;

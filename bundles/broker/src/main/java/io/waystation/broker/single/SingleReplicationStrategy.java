@@ -8,8 +8,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * A group of one: its replica is master at once, and committed is what is durable in its log. Every
- * start is a new term.
+ * The strategy for a group with one replica. The replica becomes master immediately, and a record
+ * is committed as soon as it is durable. Every start begins a new term.
  */
 @Component(service = ReplicationStrategy.class)
 public final class SingleReplicationStrategy implements ReplicationStrategy {

@@ -1,4 +1,6 @@
-/** Replication strategy {@code single}: a group of one. Uses nothing but the SPI. */
+/**
+ * The {@code single} replication strategy, for a group with one replica. Depends only on the SPI.
+ */
 @NullMarked
 package io.waystation.broker.single;
 

@@ -15,12 +15,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads a replica's log for a link, and holds retention at the mirror's position. Thread-safe. */
+/**
+ * Reads a replica's log for the disaster-recovery link, and keeps retention from deleting records
+ * that the mirror still needs. Thread-safe.
+ */
 final class HostedLogSource implements LogSource, TrimHold {
     private final ReplicaAccess access;
     private final SeedDirectory directory;
 
-    /** Everything is kept until the link has reported the mirror's position. */
+    /**
+     * The oldest position that the mirror needs. It is 0, which keeps the whole log, until the link
+     * reports the mirror's position.
+     */
     private volatile long retainedPosition;
 
     HostedLogSource(ReplicaAccess access, SeedDirectory directory) {
@@ -33,7 +39,7 @@ final class HostedLogSource implements LogSource, TrimHold {
         try {
             access.get().state().whenMovedFrom(after.position()).get(waitMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException noRecord) {
-            // The read still verifies the point.
+            // No new record arrived. Read anyway, because that verifies the mirror's position.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new WaystationException(
@@ -64,10 +70,10 @@ final class HostedLogSource implements LogSource, TrimHold {
     }
 
     @Override
-    public long firstNeeded(long wantedPosition, boolean isDiskPressure) {
+    public long firstNeeded(long trimPosition, boolean isDiskPressure) {
         boolean isLinked =
                 access.find().filter(replica -> replica.state().epoch().isLinked()).isPresent();
-        return isLinked && !isDiskPressure ? retainedPosition : wantedPosition;
+        return isLinked && !isDiskPressure ? retainedPosition : trimPosition;
     }
 
     @Override

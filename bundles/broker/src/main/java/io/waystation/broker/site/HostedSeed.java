@@ -57,8 +57,8 @@ final class HostedSeed implements MirrorSeed {
 
     @Override
     public MirrorSeed.Progress progress() {
-        SeedDirectory.Marker now = marker;
-        return new MirrorSeed.Progress(now.phase(), now.snapshotId());
+        SeedDirectory.Marker current = marker;
+        return new MirrorSeed.Progress(current.phase(), current.snapshotId());
     }
 
     @Override
@@ -73,7 +73,10 @@ final class HostedSeed implements MirrorSeed {
         directory.clearIncoming();
     }
 
-    /** Returns false if the whole store must be retained instead, which takes no further space. */
+    /**
+     * Quarantines the divergent tail. Returns false if that fails and the whole store must be
+     * retained instead, which needs no extra space.
+     */
     private boolean quarantineTail(OpenReplica replica) {
         requireReplaceable(replica);
         try {
@@ -117,7 +120,8 @@ final class HostedSeed implements MirrorSeed {
         OpenReplica replica = access.get();
         requireReplaceable(replica);
         Term logTerm = access.withStore(open -> open.store().log().bounds().lastTerm());
-        boolean keepsOldData = marker.keepsOldData() || !access.withStore(HostedSeed::knowsItsTail);
+        boolean keepsOldData =
+                marker.keepsOldData() || !access.withStore(HostedSeed::hasCompleteTail);
         ReplicaEra era = access.withStore(open -> ReplicaEra.of(open.store().log().meta()));
         era.keep(directory.savedMeta());
         // Close first: other replicas install as soon as they see the marker.
@@ -145,7 +149,7 @@ final class HostedSeed implements MirrorSeed {
                                     marker.phase(), marker.snapshotId(), marker.term(), true));
                 }
                 AdoptedLog.mark(store.log(), marker.term());
-                continueEra(store.log());
+                continueStrategyEpoch(store.log());
             }
         }
         Path replaced = directory.swap(marker);
@@ -166,7 +170,7 @@ final class HostedSeed implements MirrorSeed {
     }
 
     /** Returns whether the log still has every record from the point of divergence on. */
-    private static boolean knowsItsTail(OpenReplica replica) {
+    private static boolean hasCompleteTail(OpenReplica replica) {
         SiteEntry entry = replica.state().entry();
         return !entry.isStale()
                 || (entry.divergence() >= replica.store().log().bounds().startPosition()
@@ -192,8 +196,11 @@ final class HostedSeed implements MirrorSeed {
         }
     }
 
-    /** The controller's era outlasts the seeding. All replicas found it again on the snapshot. */
-    private void continueEra(MessageLog log) {
+    /**
+     * Carries the controller's strategy epoch over to the snapshot's log. All replicas restart that
+     * epoch from the snapshot.
+     */
+    private void continueStrategyEpoch(MessageLog log) {
         ReplicaEra era = ReplicaEra.of(directory.savedMeta());
         if (!era.isFirst()) {
             new ReplicaEra(
@@ -207,7 +214,10 @@ final class HostedSeed implements MirrorSeed {
         }
     }
 
-    /** A replica whose disk was replaced during a seeding is empty rather than stale. */
+    /**
+     * Checks that a replica is stale or empty. It is empty if its disk was replaced during a
+     * seeding.
+     */
     private static void requireReplaceable(OpenReplica replica) {
         Check.input(
                 replica.state().entry().isStale() || replica.state().point().position() == 0,

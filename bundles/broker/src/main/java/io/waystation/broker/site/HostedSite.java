@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** One replica as a link sees it, across the restarts of its broker. Thread-safe. */
+/**
+ * The disaster-recovery link's view of one replica, which stays valid across restarts of its
+ * broker. Thread-safe.
+ */
 public final class HostedSite implements SiteGroup {
     private final Options options;
     private final ClusterFeatures features;
@@ -27,7 +30,7 @@ public final class HostedSite implements SiteGroup {
     /**
      * Describes the replica.
      *
-     * @param directory of its store
+     * @param directory the store's directory
      */
     public record Options(
             GroupName group,
@@ -43,11 +46,11 @@ public final class HostedSite implements SiteGroup {
          */
         void closeBroker();
 
-        /** Starts opening the broker unless the group has been closed for good. */
+        /** Starts opening the broker, unless the group has been closed permanently. */
         void openBroker();
     }
 
-    /** Reads the progress of an unfinished seeding. */
+    /** Creates the view and loads the progress of an unfinished seeding, if there is one. */
     public HostedSite(
             Options options, GroupStoreProvider stores, ClusterFeatures features, Host host) {
         this.options = options;

@@ -58,7 +58,8 @@ public record OpenReplica(GroupEngine engine, GroupStore store, String address) 
     }
 
     LogSource.Read read(LogPoint after, int bytesMax) {
-        // Read before the check: the record that makes a log stale must never be shipped.
+        // Read the end before the staleness check, because the record that marks a log as stale
+        // must never be sent to the mirror.
         LogPoint end = state().point();
         Check.input(
                 state().epoch().isLinked() && !state().entry().isStale(),
@@ -68,7 +69,8 @@ public record OpenReplica(GroupEngine engine, GroupStore store, String address) 
         }
         MessageLog log = store.log();
         if (after.position() == 0) {
-            // Replaying earlier epochs could make the mirror a primary for a moment.
+            // Read from the start only in the first site epoch: replaying earlier epochs could
+            // briefly make the mirror a primary.
             return state().epoch().position() == 0
                     ? readFrom(1, end, bytesMax)
                     : empty(LogSource.Match.UNAVAILABLE);
@@ -116,7 +118,10 @@ public record OpenReplica(GroupEngine engine, GroupStore store, String address) 
         return new LogSource.Read(LogSource.Match.PREFIX, records);
     }
 
-    /** Searches by index, because a position can lie in an offset gap. */
+    /**
+     * Returns the end of the last record that ends at or before a position. Searches by frame
+     * index, because the position can lie in an offset gap.
+     */
     Optional<LogPoint> pointAtOrBefore(long position) {
         long low = store.log().bounds().firstIndex();
         long high = store.appliedIndex();

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 
-/** Keeps a replica's store open while a link's threads use it. Thread-safe. */
+/** Keeps a replica's store open while the disaster-recovery link's threads use it. Thread-safe. */
 final class ReplicaAccess {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private volatile @Nullable OpenReplica replica;
@@ -30,7 +30,7 @@ final class ReplicaAccess {
         return Optional.ofNullable(replica);
     }
 
-    /** As {@link #find}; fails with {@code RETRY} while the replica is closed. */
+    /** Returns the replica like {@link #find}, but fails with {@code RETRY} while it is closed. */
     OpenReplica get() {
         return find().orElseThrow(
                         () -> new WaystationException(Category.RETRY, "The replica is closed"));

@@ -19,14 +19,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The directory {@code GROUP.dr} beside a replica's store: the incoming and the outgoing snapshot,
- * a store while it is replaced, and the file {@code seed} with the progress of a seeding.
+ * The directory {@code GROUP.dr} next to a replica's store. It holds the incoming and outgoing
+ * snapshots, the old store while it is being replaced, and the file {@code seed} with the progress
+ * of a seeding.
  */
 final class SeedDirectory {
     private static final String VERSION = "1";
     private static final int FIELDS = 5;
 
-    /** The controller must recognize the replica afterwards, and the quarantine must survive. */
+    /**
+     * The files that are moved from the old store to the new one, so that the controller still
+     * recognizes the replica and the quarantine is preserved.
+     */
     private static final List<String> CARRIED_OVER =
             List.of("replica-id", "stopped", QuarantineFolder.NAME);
 

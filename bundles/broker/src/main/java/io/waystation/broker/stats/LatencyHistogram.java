@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts durations in fixed buckets, without allocating. Thread-safe. */
 public final class LatencyHistogram {
-    /** Inclusive upper bounds; one more bucket takes the rest. */
+    /**
+     * The inclusive upper bounds of the buckets. An additional bucket counts all longer durations.
+     */
     private static final long[] BOUNDS_US = {
         250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000,
         3_000_000

@@ -3,9 +3,9 @@ package io.waystation.broker.stats;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How often something happened: in all, and lately by samples. Thread-safe. */
+/** An event counter with a total and with sampled counts for recent time windows. Thread-safe. */
 public final class Series {
-    /** One sample each {@link Traffic#TICK_S}: the last minute. */
+    /** The number of samples that cover one minute, at one every {@link Traffic#TICK_S} seconds. */
     private static final int TICKS = 6;
 
     private static final int TICKS_PER_TEN_MINUTES = 60;
@@ -40,7 +40,10 @@ public final class Series {
         ticks++;
     }
 
-    /** Since the last sample but one, or the last when there is no other: about ten seconds. */
+    /**
+     * Returns the count between the last two samples, about ten seconds, or the total if there are
+     * fewer than two.
+     */
     public synchronized long lastTick() {
         return ticks < 2 ? total() : byTick[(ticks - 1) % TICKS] - byTick[(ticks - 2) % TICKS];
     }
@@ -49,7 +52,7 @@ public final class Series {
         return total() - oldest(byTick, ticks);
     }
 
-    /** In the last ten to twenty minutes. */
+    /** Returns the count in the last ten to twenty minutes. */
     public synchronized long lastTenMinutes() {
         int tens = samples(ticks, TICKS_PER_TEN_MINUTES);
         return total() - (tens < 2 ? 0 : byTenMinutes[(tens - 2) % TEN_MINUTES]);
@@ -77,7 +80,7 @@ public final class Series {
         return (ticks + every - 1) / every;
     }
 
-    /** The oldest sample that is kept; 0, the beginning, while all of them are. */
+    /** Returns the oldest sample in a ring buffer, or 0 until the buffer is full. */
     private static long oldest(long[] samples, int count) {
         return count < samples.length ? 0 : samples[count % samples.length];
     }

@@ -12,12 +12,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Counts messages in and out, since the node started. Thread-safe. */
+/** Counts the messages produced and consumed since the node started. Thread-safe. */
 public final class Traffic {
-    /** How often {@link #tick} is to be called. */
+    /** The interval in seconds at which {@link #tick} must be called. */
     public static final int TICK_S = 10;
 
-    /** Topics, and topics of consumer groups, that are counted apart. */
+    /**
+     * The maximum number of topics, or pairs of topic and consumer group, that are counted
+     * separately.
+     */
     private static final int SERIES_MAX = 100_000;
 
     private static final double US_PER_MS = 1_000;
@@ -39,10 +42,12 @@ public final class Traffic {
     private volatile Days days;
 
     /**
-     * Totals at the beginning of days.
+     * The message totals at the start of today and of yesterday.
      *
-     * @param in until this morning
-     * @param inBefore until yesterday morning
+     * @param in the messages produced before today
+     * @param inBefore the messages produced before yesterday
+     * @param out the messages consumed before today
+     * @param outBefore the messages consumed before yesterday
      */
     public record Days(LocalDate today, long in, long inBefore, long out, long outBefore) {}
 
@@ -57,7 +62,9 @@ public final class Traffic {
     }
 
     /**
-     * @param waitedNs from the request to its acknowledgement
+     * Counts a successful send.
+     *
+     * @param waitedNs the time from the request to its acknowledgement
      */
     public void stored(String topic, int messages, long bytes, long waitedNs) {
         requests.sent(bytes, waitedNs);
@@ -89,7 +96,7 @@ public final class Traffic {
     public void addTo(Map<String, String> table) {
         table.put("putTps", in.rates());
         table.put("getTransferredTps", out.rates());
-        // As 4.x spells it.
+        // RocketMQ 4.x uses this misspelled key.
         table.put("getTransferedTps", out.rates());
         requests.addTo(table, in.total());
     }
@@ -104,7 +111,7 @@ public final class Traffic {
         }
     }
 
-    /** Takes samples. */
+    /** Samples all counters, and rolls the daily totals over when the date changes. */
     public void tick() {
         zones.tick();
         in.tick();
@@ -128,7 +135,7 @@ public final class Traffic {
         }
     }
 
-    /** By zones of clients. */
+    /** Returns the traffic counters per client zone. */
     public ZoneTraffic zones() {
         return zones;
     }
@@ -149,9 +156,7 @@ public final class Traffic {
         return out;
     }
 
-    /**
-     * How long a message waited for its acknowledgement, on the average of the last ten seconds.
-     */
+    /** Returns the average time from send to acknowledgement over the last ten seconds. */
     public double latencyMs() {
         return waitedUs.lastTick() / US_PER_MS / Math.max(1, in.lastTick());
     }
@@ -174,12 +179,15 @@ public final class Traffic {
         };
     }
 
-    /** Messages stored in a topic, on the average of the last ten seconds. */
+    /** Returns the messages per second stored in a topic, averaged over the last ten seconds. */
     public double storedPerSecond(String topic) {
         return perSecond(inByTopic.get(topic));
     }
 
-    /** Messages that a consumer group got from a topic, on the average of the last ten seconds. */
+    /**
+     * Returns the messages per second that a consumer group read from a topic, averaged over the
+     * last ten seconds.
+     */
     public double readPerSecond(String topic, String group) {
         return perSecond(outByReader.get(reader(topic, group)));
     }

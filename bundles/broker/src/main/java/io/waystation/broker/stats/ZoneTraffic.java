@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Counts messages of topics that are local first by the zone of the clients that write and read
- * them, since the node started; those of clients whose zone nobody knows are left out. Thread-safe.
+ * Counts the messages produced to and consumed from local-first topics, per client zone, since the
+ * node started. Clients whose zone is unknown are not counted. Thread-safe.
  */
 public final class ZoneTraffic {
     private static final int COUNTED_MAX = 50_000;
@@ -22,7 +22,7 @@ public final class ZoneTraffic {
     private final GroupView view;
     private final Map<Clients, Counts> counted = new ConcurrentHashMap<>();
 
-    /** Those of a topic in a zone. */
+    /** Identifies the clients of one topic in one zone. */
     private record Clients(String topic, String zone) {}
 
     private record Counts(Series written, Series read) {}
@@ -77,7 +77,8 @@ public final class ZoneTraffic {
     }
 
     /**
-     * {@code topic@zone} to the messages written and read in the last hour, with a space between.
+     * Returns a map from {@code topic@zone} to the numbers of messages written and read in the last
+     * hour, separated by a space.
      */
     public Map<String, String> lastHour() {
         Map<String, String> all = new TreeMap<>();

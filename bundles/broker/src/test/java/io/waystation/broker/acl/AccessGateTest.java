@@ -30,11 +30,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What client users may do, with keys and without, while access control is on and off. */
+/**
+ * Tests the authorization of signed and unsigned requests, with access control enabled and
+ * disabled.
+ */
 final class AccessGateTest {
     private static final Credentials SHOP = new Credentials("shop", "secret of the shop");
     private static final Credentials BOSS = new Credentials("boss", "secret of the boss");
-    private static final ClientRights SHOPS =
+    private static final ClientRights SHOP_RIGHTS =
             new ClientRights(
                     "shop",
                     "secret of the shop",
@@ -44,7 +47,7 @@ final class AccessGateTest {
     private static final Map<String, ClientRights> USERS =
             Map.of(
                     "shop",
-                    SHOPS,
+                    SHOP_RIGHTS,
                     "boss",
                     new ClientRights(
                             "boss",
@@ -53,8 +56,8 @@ final class AccessGateTest {
                             new Permissions(Map.of()),
                             new Permissions(Map.of())));
 
-    /** All that applications send who look after nothing. */
-    private static final Set<Integer> FOR_EVERYBODY =
+    /** The requests that ordinary, non-administrative applications send. */
+    private static final Set<Integer> APPLICATION_REQUESTS =
             Set.of(
                     RequestCode.SEND_MESSAGE,
                     RequestCode.SEND_MESSAGE_V2,
@@ -89,19 +92,19 @@ final class AccessGateTest {
     @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
     private final Client client = fixture.client();
 
-    private static RemotingCommand signed(Credentials by, RemotingCommand request) {
-        by.sign(request);
+    private static RemotingCommand signed(Credentials credentials, RemotingCommand request) {
+        credentials.sign(request);
         return request;
     }
 
     private void assertRefused(String text, RemotingCommand request) throws Exception {
-        RemotingCommand answer = client.call(request);
-        assertCode(ResponseCode.NO_PERMISSION, answer);
-        assertTrue(String.valueOf(answer.remark()).contains(text), answer.remark());
+        RemotingCommand response = client.call(request);
+        assertCode(ResponseCode.NO_PERMISSION, response);
+        assertTrue(String.valueOf(response.remark()).contains(text), response.remark());
     }
 
     @Test
-    void refusesWhoDoesNotShowWhoHeIs() throws Exception {
+    void rejectsUnauthenticatedRequests() throws Exception {
         fixture.rules = new AccessRules(true, USERS);
         assertCode(0, client.call(signed(SHOP, send("orders", 0, "body", ""))));
         assertRefused("no access key", send("orders", 0, "body", ""));
@@ -116,7 +119,7 @@ final class AccessGateTest {
     }
 
     @Test
-    void refusesWhatAUserHasNoRightTo() throws Exception {
+    void rejectsRequestsWithoutPermission() throws Exception {
         assertCode(0, client.call(send("prices", 0, "body", "")));
         fixture.rules = new AccessRules(true, USERS);
         assertRefused(
@@ -137,43 +140,48 @@ final class AccessGateTest {
     }
 
     @Test
-    void leavesWhatApplicationsDoNotSendToAdministrators() throws Exception {
+    void restrictsOtherRequestsToAdministrators() throws Exception {
         Set<Integer> allowed = new TreeSet<>();
         for (Field code : RequestCode.class.getFields()) {
             if (Modifier.isStatic(code.getModifiers()) && code.getType() == int.class) {
                 RemotingCommand request = RemotingCommand.request(code.getInt(null));
-                if (!lacking(request).contains("is not an administrator")) {
+                if (!missingPermission(request).contains("is not an administrator")) {
                     allowed.add(request.code());
                 }
             }
         }
-        assertEquals(new TreeSet<>(FOR_EVERYBODY), allowed);
-        assertTrue(lacking(RemotingCommand.request(12_345)).contains("is not an administrator"));
+        assertEquals(new TreeSet<>(APPLICATION_REQUESTS), allowed);
+        assertTrue(
+                missingPermission(RemotingCommand.request(12_345))
+                        .contains("is not an administrator"));
         fixture.rules = new AccessRules(true, USERS);
         RemotingCommand runtime = RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO);
         assertRefused("GET_BROKER_RUNTIME_INFO(28)", signed(SHOP, runtime));
     }
 
-    /** A request without fields shows by its complaint that its rights would be looked at. */
-    private static String lacking(RemotingCommand request) {
+    /**
+     * Returns the missing permission. An exception about a missing field counts as allowed, because
+     * it shows that the request is open to non-administrators.
+     */
+    private static String missingPermission(RemotingCommand request) {
         try {
-            return RequestPermissions.lacking(SHOPS, request);
+            return RequestPermissions.missingPermission(SHOP_RIGHTS, request);
         } catch (WireException e) {
             return "";
         }
     }
 
     @Test
-    void tellsWhoWouldBeRefusedWhileItIsOff() throws Exception {
+    void reportsClientsThatWouldBeRejectedWhileDisabled() throws Exception {
         fixture.rules = new AccessRules(false, USERS);
         assertCode(0, client.call(heartbeat("old", "g", "T", "*")));
         assertCode(0, client.call(signed(SHOP, heartbeat("new", "shop-1", "orders", "*"))));
         assertCode(0, client.call(send("bills", 0, "body", "")));
-        RemotingCommand answer =
+        RemotingCommand response =
                 client.call(
                         RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
                                 .add("clients", true));
-        Map<String, String> facts = TextTable.decode(answer.bodyBytes());
+        Map<String, String> facts = TextTable.decode(response.bodyBytes());
         assertEquals("127.0.0.1\t\tthe request has no access key", facts.get("client old"));
         assertEquals("127.0.0.1\tshop\t", facts.get("client new"));
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
-/** SQL92 filters, in pulls that bring their own expression. */
+/** Tests SQL92 filtering with pull requests that carry their own expression. */
 final class SqlFilterTest {
     private static BrokerFixture fixture;
     private static Client client;
@@ -71,12 +71,12 @@ final class SqlFilterTest {
                 "colour CONTAINS 'e' AND colour NOT ENDSWITH 'd'; none",
                 "TRUE; five ten none word"
             })
-    void passesWhatTheExpressionWants(String expression, String expected) throws Exception {
+    void returnsMatchingMessages(String expression, String expected) throws Exception {
         assertEquals(List.of(expected.split(" ")), bodies(client.call(pullBy(expression))));
     }
 
     @Test
-    void goesOnBehindWhatDoesNotPass() throws Exception {
+    void advancesOffsetPastFilteredMessages() throws Exception {
         RemotingCommand nothing = client.call(pullBy("price > 1000"));
         assertCode(20, nothing);
         assertEquals(4, nothing.requiredLong("nextBeginOffset"));
@@ -84,13 +84,13 @@ final class SqlFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"price >", "price > 'a' AND", "a BETWEEN 3 AND 1", "((((", "'"})
-    void refusesWhatItDoesNotUnderstand(String expression) throws Exception {
+    void rejectsInvalidExpression(String expression) throws Exception {
         assertCode(23, client.call(pullBy(expression)));
         assertCode(23, client.call(check(expression, "SQL92")));
     }
 
     @Test
-    void saysAtTheClientsStartWhatItCanFilterBy() throws Exception {
+    void validatesExpressionInClientConfigCheck() throws Exception {
         assertCode(0, client.call(check("price > 5", "SQL92")));
         assertCode(0, client.call(check("A", "TAG")));
         assertCode(1, client.call(check("x", "XPATH")));

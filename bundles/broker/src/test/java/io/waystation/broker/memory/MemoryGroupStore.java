@@ -30,26 +30,27 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * A store in memory, in use again by another engine as after a restart: with what was applied, or
- * {@linkplain #withLogOnly the log alone}.
+ * An in-memory {@link GroupStore}. To simulate a restart, pass it to a new engine, either with its
+ * applied state or {@linkplain #withLogOnly with only the log}.
  */
 public final class MemoryGroupStore implements GroupStore {
     private final MemoryLog log;
     private final Map<Long, MemoryQueue> queues = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<byte[], byte[]> state =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
-    private final ConcurrentSkipListMap<Long, Found> byPosition = new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<Long, Other> others = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, IndexedMessage> byPosition =
+            new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, OtherEntry> others = new ConcurrentSkipListMap<>();
     private volatile long appliedIndex;
     private volatile long appliedPosition;
     private volatile long trimmedPosition;
     private volatile boolean isDiskFull;
     private volatile boolean isInMemory = true;
 
-    private record Found(long timeMs, long offset, ByteBuffer entry, List<Long> keys) {}
+    private record IndexedMessage(long timeMs, long offset, ByteBuffer entry, List<Long> keys) {}
 
-    /** Of another kind than a message. */
-    private record Other(int kind, ByteBuffer body) {}
+    /** A log entry that is not a message. */
+    private record OtherEntry(int kind, ByteBuffer body) {}
 
     public MemoryGroupStore() {
         this(new MemoryLog());
@@ -59,12 +60,18 @@ public final class MemoryGroupStore implements GroupStore {
         this.log = log;
     }
 
-    /** The same log with nothing applied: what a node finds that has lost all derived state. */
+    /**
+     * Returns a store with the same log and nothing applied, as on a node that has lost all derived
+     * state.
+     */
     public MemoryGroupStore withLogOnly() {
         return new MemoryGroupStore(log);
     }
 
-    /** Advances the log as if other topics had been written to; only while no engine runs. */
+    /**
+     * Advances the log as if other topics had been written to. Call only while no engine is
+     * running.
+     */
     public void skip(long bytes) {
         log.skip(bytes);
         appliedPosition = log.bounds().endPosition();
@@ -79,12 +86,12 @@ public final class MemoryGroupStore implements GroupStore {
         isDiskFull = isFull;
     }
 
-    /** Whether queues say that reads need no disk. */
+    /** Sets whether the queues report that reads can be served without disk access. */
     public void queuesInMemory(boolean areInMemory) {
         isInMemory = areInMemory;
     }
 
-    /** The state as text, to compare two of them. */
+    /** Returns the state table as text, so that tests can compare two stores. */
     public Map<String, String> stateAsText() {
         Map<String, String> text = new TreeMap<>();
         state.forEach((key, value) -> text.put(Arrays.toString(key), Arrays.toString(value)));
@@ -112,7 +119,9 @@ public final class MemoryGroupStore implements GroupStore {
                 if (entries.kind() == EntryKind.MESSAGE) {
                     index(entries, record.storeTimeMs());
                 } else {
-                    others.put(entries.position(), new Other(entries.kind(), copy(entries.body())));
+                    others.put(
+                            entries.position(),
+                            new OtherEntry(entries.kind(), copy(entries.body())));
                 }
             }
             appliedPosition = record.endPosition();
@@ -136,7 +145,7 @@ public final class MemoryGroupStore implements GroupStore {
         for (int i = 0; i < MessageEntry.keyCount(entry); i++) {
             keys.add(MessageEntry.keyHash(entry, i));
         }
-        byPosition.put(entry.position(), new Found(timeMs, offset, entry.entry(), keys));
+        byPosition.put(entry.position(), new IndexedMessage(timeMs, offset, entry.entry(), keys));
         queueOf(queue)
                 .add(
                         offset,
@@ -221,19 +230,19 @@ public final class MemoryGroupStore implements GroupStore {
 
     @Override
     public void close() {
-        // Nothing is open.
+        // There are no resources to release.
     }
 
     private final class Finder implements MessageFinder {
         @Override
         public boolean at(long position, MessageSink sink) {
-            Found found = byPosition.get(position);
+            IndexedMessage found = byPosition.get(position);
             return found != null && sink.accept(found.offset, MessageEntry.message(found.entry));
         }
 
         @Override
         public boolean entryAt(long position, int kind, Consumer<ByteBuffer> body) {
-            Other found = others.get(position);
+            OtherEntry found = others.get(position);
             if (found == null || found.kind != kind) {
                 return false;
             }
@@ -243,8 +252,8 @@ public final class MemoryGroupStore implements GroupStore {
 
         @Override
         public void byKey(long keyHash, long fromMs, long toMs, LongPredicate position) {
-            for (Map.Entry<Long, Found> each : byPosition.descendingMap().entrySet()) {
-                Found found = each.getValue();
+            for (Map.Entry<Long, IndexedMessage> each : byPosition.descendingMap().entrySet()) {
+                IndexedMessage found = each.getValue();
                 boolean isHit =
                         found.timeMs >= fromMs
                                 && found.timeMs <= toMs
@@ -262,7 +271,7 @@ public final class MemoryGroupStore implements GroupStore {
 
         @Override
         public long positionAt(long timeMs) {
-            for (Map.Entry<Long, Found> each : byPosition.entrySet()) {
+            for (Map.Entry<Long, IndexedMessage> each : byPosition.entrySet()) {
                 if (each.getValue().timeMs >= timeMs) {
                     return each.getKey();
                 }

@@ -20,7 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A log in memory whose appends are durable at once, or when the test says so. */
+/**
+ * An in-memory log. Appends are durable immediately, unless the test delays them with {@link
+ * #hold}.
+ */
 public final class MemoryLog implements MessageLog {
     private final List<LogFrame> frames = new ArrayList<>();
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -29,7 +32,7 @@ public final class MemoryLog implements MessageLog {
     private long skippedBytes;
     private @Nullable WaystationException failure;
 
-    /** Whether appends wait for {@link #flush} to be durable. */
+    /** Sets whether appends become durable only on {@link #flush}. */
     public synchronized void hold(boolean held) {
         isHeld = held;
     }
@@ -38,12 +41,12 @@ public final class MemoryLog implements MessageLog {
         skippedBytes += bytes;
     }
 
-    /** The next append throws this. */
+    /** Makes the next append throw an exception with the given category and message. */
     public synchronized void failNext(Category category, String message) {
         failure = new WaystationException(category, message);
     }
 
-    /** Everything appended is durable now. */
+    /** Makes all appended frames durable and runs the waiting callbacks. */
     public void flush() {
         List<Runnable> durable;
         synchronized (this) {
@@ -97,7 +100,7 @@ public final class MemoryLog implements MessageLog {
 
     @Override
     public void truncatePrefix(long firstIndexKept) {
-        // Keeps everything: memory is cheap in tests.
+        // Tests are small, so nothing is deleted.
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
-/** A queue in memory: dense, or it says so. */
+/** An in-memory queue index. Adding a message with an offset gap fails. */
 final class MemoryQueue implements QueueIndex {
     private final List<Entry> entries = new ArrayList<>();
     private final BooleanSupplier inMemory;
@@ -20,7 +20,9 @@ final class MemoryQueue implements QueueIndex {
     volatile boolean isDamaged;
 
     /**
-     * @param inMemory whether it says that reads need no disk
+     * Creates an empty queue.
+     *
+     * @param inMemory supplies the result of {@link #isInMemory}
      */
     MemoryQueue(BooleanSupplier inMemory) {
         this.inMemory = inMemory;

@@ -9,7 +9,7 @@ import io.waystation.spi.env.NodeEnvironment;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Time goes on when the test says so. */
+/** A node environment whose clock the test advances manually. */
 public final class StepEnvironment implements NodeEnvironment, NodeClock {
     private final Random random = new Random(1);
     private long wallMs = 1_800_000_000_000L;

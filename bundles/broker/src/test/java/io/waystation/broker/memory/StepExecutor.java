@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Runs tasks when the test says so, in the test's own thread. */
+/**
+ * An executor that queues tasks until the test calls {@link #run}, and then runs them on the test's
+ * thread.
+ */
 public final class StepExecutor implements SerialExecutor {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<Timer> timers = new ArrayList<>();
@@ -26,17 +29,17 @@ public final class StepExecutor implements SerialExecutor {
         this.tasksMax = tasksMax;
     }
 
-    /** How many have run so far. */
+    /** Returns the number of tasks that have run. */
     public int tasksRun() {
         return tasksRun;
     }
 
-    /** How many tasks may wait from now on. */
+    /** Sets the capacity of the task queue. */
     public void tasksMax(int max) {
         tasksMax = max;
     }
 
-    /** Runs everything that is queued and what comes of it, timers that are due included. */
+    /** Runs all queued tasks and due timers, including the tasks that they submit. */
     public void run() {
         isRunning = true;
         try {

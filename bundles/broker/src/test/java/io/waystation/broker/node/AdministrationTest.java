@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** What operators' tools move, ask consumers through the broker, and read. */
+/**
+ * Tests administrative requests: offset resets, requests that the broker relays to consumers, and
+ * status queries.
+ */
 final class AdministrationTest {
     private static final MessageQueue FIRST = new MessageQueue("T", "broker-a", 0);
 
@@ -69,30 +72,30 @@ final class AdministrationTest {
                 .requiredLong("offset");
     }
 
-    private RemotingCommand asked() throws InterruptedException {
-        RemotingCommand asked;
+    private RemotingCommand nextPushedRequest() throws InterruptedException {
+        RemotingCommand received;
         do {
-            asked = member.asked().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
-            assertTrue(asked != null, "nothing was asked of the member");
-        } while (asked.code() == RequestCode.NOTIFY_CONSUMER_IDS_CHANGED);
-        return asked;
+            received = member.pushed().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+            assertTrue(received != null, "the member received no request");
+        } while (received.code() == RequestCode.NOTIFY_CONSUMER_IDS_CHANGED);
+        return received;
     }
 
     @Test
-    void movesAGroupAndTellsItsMembers() throws Exception {
+    void resetsOffsetsAndNotifiesMembers() throws Exception {
         RemotingCommand moved = tool.call(reset("G", 0, true));
         assertEquals(0L, offsets(moved).get(FIRST));
         assertEquals(0, committed("G"));
-        RemotingCommand told = asked();
-        assertEquals(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, told.code());
-        assertEquals("G", told.requiredText("group"));
-        assertEquals(0L, offsets(told).get(FIRST));
+        RemotingCommand notification = nextPushedRequest();
+        assertEquals(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, notification.code());
+        assertEquals("G", notification.requiredText("group"));
+        assertEquals(0L, offsets(notification).get(FIRST));
         assertEquals(5L, offsets(tool.call(reset("G", -1, true))).get(FIRST));
         assertEquals(5, committed("G"));
     }
 
     @Test
-    void isNotTakenBackByWhatAMemberStillCommits() throws Exception {
+    void staleCommitDoesNotUndoReset() throws Exception {
         tool.call(reset("G", 0, true)).release();
         assertCode(0, member.call(commit("G", 4)));
         assertEquals(0, committed("G"));
@@ -103,7 +106,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void keepsWhetherATopicIsLocalFirstUntilItIsTold() throws Exception {
+    void keepsLocalFirstAttributeUnlessChanged() throws Exception {
         assertLocalFirst(false, "");
         assertLocalFirst(true, "+local.first=true");
         assertLocalFirst(true, "");
@@ -122,10 +125,10 @@ final class AdministrationTest {
                         .add("perm", 6)
                         .add("attributes", attributes);
         assertCode(0, tool.call(put));
-        RemotingCommand asked =
+        RemotingCommand received =
                 tool.call(RemotingCommand.request(RequestCode.GET_TOPIC_CONFIG).add("topic", "T"));
-        TopicConfig topic = TopicConfig.decode(asked.bodyBytes());
-        asked.release();
+        TopicConfig topic = TopicConfig.decode(received.bodyBytes());
+        received.release();
         assertEquals(6, topic.perm());
         assertEquals(expected ? "true" : null, topic.attributes().get("local.first"));
         assertEquals(expected, fixture.routes.localFirstTopics().contains("T"));
@@ -138,7 +141,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void movesOnlyBackUnlessForced() throws Exception {
+    void resetsOnlyBackwardsUnlessForced() throws Exception {
         tool.call(reset("G", -1, false)).release();
         assertEquals(3, committed("G"));
         tool.call(reset("G", 0, false)).release();
@@ -146,7 +149,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void movesOneQueueToAnOffsetThatItHolds() throws Exception {
+    void resetsSingleQueueOnlyToValidOffset() throws Exception {
         assertEquals(2L, offsets(tool.call(resetQueue(2))).get(FIRST));
         assertEquals(2, committed("G"));
         assertCode(1, tool.call(resetQueue(6)));
@@ -171,16 +174,16 @@ final class AdministrationTest {
     }
 
     @Test
-    void asksAMemberWhatItDoes() throws Exception {
-        CompletableFuture<RemotingCommand> answer =
+    void relaysRunningInfoRequestToMember() throws Exception {
+        CompletableFuture<RemotingCommand> future =
                 tool.start(
                         RemotingCommand.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
                                 .add("consumerGroup", "G")
                                 .add("clientId", "member-1"));
-        RemotingCommand asked = asked();
-        assertEquals("member-1", asked.requiredText("clientId"));
-        member.channel().respond(asked.response(0).withBody(utf8("its state")));
-        RemotingCommand response = answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+        RemotingCommand received = nextPushedRequest();
+        assertEquals("member-1", received.requiredText("clientId"));
+        member.channel().respond(received.response(0).withBody(utf8("its state")));
+        RemotingCommand response = future.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
         assertEquals("its state", text(response));
         assertCode(
                 1,
@@ -191,27 +194,27 @@ final class AdministrationTest {
     }
 
     @Test
-    void tellsThatAMemberHasGoneWhileAsked() throws Exception {
-        CompletableFuture<RemotingCommand> answer =
+    void failsRelayedRequestWhenMemberDisconnects() throws Exception {
+        CompletableFuture<RemotingCommand> future =
                 tool.start(
                         RemotingCommand.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
                                 .add("consumerGroup", "G")
                                 .add("clientId", "member-1"));
-        asked();
+        nextPushedRequest();
         member.channel().close();
-        assertCode(1, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+        assertCode(1, future.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
     }
 
     @Test
-    void letsAMemberConsumeOneMessage() throws Exception {
+    void relaysDirectConsumeRequestToMember() throws Exception {
         String id = SendResponseHeader.decode(tool.call(send("T", 0, "once more", ""))).messageId();
-        CompletableFuture<RemotingCommand> answer = tool.start(consume(id));
-        RemotingCommand asked = asked();
-        assertEquals(RequestCode.CONSUME_MESSAGE_DIRECTLY, asked.code());
-        assertEquals("broker-a", asked.requiredText("brokerName"));
-        assertTrue(text(asked).contains("once more"));
-        member.channel().respond(asked.response(0).withBody(utf8("CR_SUCCESS")));
-        assertEquals("CR_SUCCESS", text(answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS)));
+        CompletableFuture<RemotingCommand> future = tool.start(consume(id));
+        RemotingCommand received = nextPushedRequest();
+        assertEquals(RequestCode.CONSUME_MESSAGE_DIRECTLY, received.code());
+        assertEquals("broker-a", received.requiredText("brokerName"));
+        assertTrue(text(received).contains("once more"));
+        member.channel().respond(received.response(0).withBody(utf8("CR_SUCCESS")));
+        assertEquals("CR_SUCCESS", text(future.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS)));
         assertCode(1, tool.call(consume(id.substring(0, 16) + "7FFFFFFFFFFFFFFF")));
         assertCode(29, tool.call(consume("no id")));
     }
@@ -224,51 +227,54 @@ final class AdministrationTest {
     }
 
     @Test
-    void collectsWhereMembersAre() throws Exception {
-        CompletableFuture<RemotingCommand> answer =
+    void collectsOffsetsFromMembers() throws Exception {
+        CompletableFuture<RemotingCommand> future =
                 tool.start(
                         RemotingCommand.request(RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS)
                                 .add("topic", "T")
                                 .add("group", "G"));
-        RemotingCommand asked = asked();
-        assertEquals(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, asked.code());
+        RemotingCommand received = nextPushedRequest();
+        assertEquals(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, received.code());
         String offsets =
                 "{\"messageQueueTable\":{{\"brokerName\":\"broker-a\",\"queueId\":0,\"topic\":\"T\"}:4}}";
-        member.channel().respond(asked.response(0).withBody(utf8(offsets)));
+        member.channel().respond(received.response(0).withBody(utf8(offsets)));
         assertEquals(
                 "{\"consumerTable\":{\"member-1\":"
                         + "{{\"brokerName\":\"broker-a\",\"queueId\":0,\"topic\":\"T\"}:4}}}",
-                text(answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS)));
+                text(future.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS)));
     }
 
     @Test
-    void passesAReplyOnToWhoeverHasAsked() throws Exception {
+    void forwardsReplyToRequester() throws Exception {
         String toMember = property("REPLY_TO_CLIENT", "asker") + property("CORRELATION_ID", "7");
         assertCode(1, tool.call(reply(toMember)));
         assertCode(0, member.call(send("T", 0, "a question", toMember)));
         int tries = 1;
-        while (!isTaken(toMember)) {
-            assertTrue(++tries <= 10, "the member is late again and again");
+        while (!relayReply(toMember)) {
+            assertTrue(++tries <= 10, "the member repeatedly timed out");
         }
         CompletableFuture<RemotingCommand> refused = tool.start(reply(toMember));
-        member.channel().respond(asked().response(1));
+        member.channel().respond(nextPushedRequest().response(1));
         assertCode(1, refused.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
     }
 
-    /** False when this thread stood still for most of the three seconds that a member has. */
-    private boolean isTaken(String properties) throws Exception {
+    /**
+     * Relays a reply and returns whether it was accepted. Returns false only if this thread stalled
+     * for most of the client's 3 s response timeout.
+     */
+    private boolean relayReply(String properties) throws Exception {
         long startNs = System.nanoTime();
-        CompletableFuture<RemotingCommand> answer = tool.start(reply(properties));
-        RemotingCommand pushed = asked();
+        CompletableFuture<RemotingCommand> future = tool.start(reply(properties));
+        RemotingCommand pushed = nextPushedRequest();
         assertEquals(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, pushed.code());
         assertTrue(pushed.requiredText("properties").contains("CORRELATION_ID"));
         assertEquals("an answer", text(pushed));
         member.channel().respond(pushed.response(0));
-        RemotingCommand answered = answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+        RemotingCommand response = future.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
         if (System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(2)) {
-            assertCode(0, answered);
+            assertCode(0, response);
         }
-        return answered.code() == 0;
+        return response.code() == 0;
     }
 
     private static RemotingCommand reply(String properties) {
@@ -279,7 +285,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void showsHowItDoesAndRefusesToBeSetUpAnew() throws Exception {
+    void reportsRuntimeInfoAndRejectsConfigUpdate() throws Exception {
         RemotingCommand response =
                 tool.call(RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO));
         Map<String, String> runtime = TextTable.decode(response.bodyBytes());
@@ -296,7 +302,7 @@ final class AdministrationTest {
     }
 
     @Test
-    void tellsThatAGroupOfOneHasNoSlaves() throws Exception {
+    void reportsNoSlavesForStandaloneGroup() throws Exception {
         String status = text(tool.call(RemotingCommand.request(RequestCode.GET_BROKER_HA_STATUS)));
         assertTrue(status.contains("\"master\":true"), status);
         assertTrue(status.contains("\"haConnectionInfo\":[]"), status);

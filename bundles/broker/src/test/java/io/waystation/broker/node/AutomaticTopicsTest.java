@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Topics of another group, of which this one hears. */
+/** Tests how a group reacts to the topics that another broker group publishes. */
 final class AutomaticTopicsTest {
     private static final GroupName OTHER = new GroupName("broker-b");
     private static final int READ_WRITE = 6;
@@ -34,29 +34,30 @@ final class AutomaticTopicsTest {
                 OTHER, Term.NONE, List.of(new TopicRoute(topic, 3, 3, permissions, 0)));
     }
 
-    private int ask(int request, String topic) throws Exception {
-        RemotingCommand answer = client.call(RemotingCommand.request(request).add("topic", topic));
-        answer.release();
-        return answer.code();
+    private int responseCode(int request, String topic) throws Exception {
+        RemotingCommand response =
+                client.call(RemotingCommand.request(request).add("topic", topic));
+        response.release();
+        return response.code();
     }
 
     private void await(String topic) throws Exception {
         long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(BrokerFixture.WAIT_S);
-        while (ask(RequestCode.GET_TOPIC_CONFIG, topic) != ResponseCode.SUCCESS) {
-            assertTrue(System.nanoTime() - untilNs < 0, "in vain for " + topic);
+        while (responseCode(RequestCode.GET_TOPIC_CONFIG, topic) != ResponseCode.SUCCESS) {
+            assertTrue(System.nanoTime() - untilNs < 0, "timed out waiting for" + topic);
             LockSupport.parkNanos(10_000_000);
         }
     }
 
     @Test
-    void areMadeHereOnceUntilTheyAreDeletedEverywhere() throws Exception {
+    void doesNotRecreateDeletedTopicUntilAllGroupsDeletedIt() throws Exception {
         publish("T", READ_WRITE | TopicRoute.AUTOMATIC);
         await("T");
         assertCode(0, client.call(send("T", 2, "in the last of its queues", "")));
-        assertEquals(0, ask(RequestCode.DELETE_TOPIC_IN_BROKER, "T"));
+        assertEquals(0, responseCode(RequestCode.DELETE_TOPIC_IN_BROKER, "T"));
         publish("U", READ_WRITE | TopicRoute.AUTOMATIC);
         await("U");
-        assertEquals(ResponseCode.TOPIC_NOT_EXIST, ask(RequestCode.GET_TOPIC_CONFIG, "T"));
+        assertEquals(ResponseCode.TOPIC_NOT_EXIST, responseCode(RequestCode.GET_TOPIC_CONFIG, "T"));
         fixture.routes.withdrawTopics(OTHER, Term.NONE, List.of("T"));
         publish("V", READ_WRITE | TopicRoute.AUTOMATIC);
         await("V");
@@ -65,7 +66,7 @@ final class AutomaticTopicsTest {
     }
 
     @Test
-    void aSendMakesNoneWhereAnOperatorHasSaidInWhichGroupsItIs() throws Exception {
+    void sendDoesNotCreateTopicAssignedToOtherGroups() throws Exception {
         publish("T", READ_WRITE);
         assertCode(ResponseCode.TOPIC_NOT_EXIST, client.call(send("T", 0, "elsewhere", "")));
         assertCode(0, client.call(send("U", 0, "first", "")));

@@ -19,7 +19,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Requests that are not what they should be: each is answered, and nobody else is harmed. */
+/**
+ * Fuzzes the broker with malformed requests. Each must get a response, and other clients must be
+ * unaffected.
+ */
 final class BadInputTest {
     private static final int ROUNDS = 3_000;
     private static final long SEED = Long.getLong("seed", 20_261_122L);
@@ -78,14 +81,14 @@ final class BadInputTest {
     };
 
     @Test
-    void answersEveryRequestWhateverIsInIt() throws Exception {
+    void respondsToEveryMalformedRequest() throws Exception {
         Random random = new Random(SEED);
         try (BrokerFixture fixture = new BrokerFixture()) {
             Client good = fixture.client();
             Client bad = fixture.client();
             assertCode(0, good.call(send("T", 0, "good", "")));
             for (int round = 0; round < ROUNDS; round++) {
-                RemotingCommand request = spoilt(random);
+                RemotingCommand request = corruptedRequest(random);
                 String shown = "seed " + SEED + " round " + round + " " + request;
                 RemotingCommand response = bad.call(request);
                 assertNotEquals(null, response, shown);
@@ -96,22 +99,26 @@ final class BadInputTest {
         }
     }
 
-    /** A request that is in order, with some fields and its body replaced, dropped or cut. */
-    private static RemotingCommand spoilt(Random random) {
-        RemotingCommand whole =
+    /**
+     * Returns a valid request in which random fields are replaced or dropped, and the body may be
+     * corrupted or truncated.
+     */
+    private static RemotingCommand corruptedRequest(Random random) {
+        RemotingCommand valid =
                 switch (random.nextInt(3)) {
                     case 0 -> send("T", 0, "body", "KEYS\u0001k\u0002");
                     case 1 -> pull("g", "T", 0, 0);
                     default -> heartbeat("c1", "g", "T", "A");
                 };
-        int code = random.nextInt(4) == 0 ? whole.code() : CODES[random.nextInt(CODES.length)];
+        int code = random.nextInt(4) == 0 ? valid.code() : CODES[random.nextInt(CODES.length)];
         RemotingCommand request = RemotingCommand.request(code);
-        whole.forEachField(
+        valid.forEachField(
                 (name, value) -> {
-                    int fate = random.nextInt(6);
-                    if (fate != 0) {
+                    int mutation = random.nextInt(6);
+                    if (mutation != 0) {
                         request.add(
-                                name, fate == 1 ? VALUES[random.nextInt(VALUES.length)] : value);
+                                name,
+                                mutation == 1 ? VALUES[random.nextInt(VALUES.length)] : value);
                     }
                 });
         for (String name : List.of("offset", "group", "timestamp", "key", "delayLevel")) {
@@ -119,14 +126,14 @@ final class BadInputTest {
                 request.add(name, VALUES[random.nextInt(VALUES.length)]);
             }
         }
-        byte[] body = whole.bodyBytes();
+        byte[] body = valid.bodyBytes();
         if (random.nextBoolean() && body.length > 0) {
             for (int i = random.nextInt(4); i > 0; i--) {
                 body[random.nextInt(body.length)] = (byte) random.nextInt(256);
             }
             body = Arrays.copyOf(body, random.nextInt(body.length + 1));
         }
-        // A pull may be held; nobody waits for it here.
+        // Keep the long-poll timeout tiny, so that a held pull does not stall the test.
         return request.remove("suspendTimeoutMillis")
                 .add("suspendTimeoutMillis", random.nextInt(3))
                 .withBody(body);

@@ -66,12 +66,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A broker on a port of loopback over a store in memory, and clients of it; as an extension of a
- * test it is closed after it.
+ * A broker on a loopback port with an in-memory store, and a factory for its clients. As a JUnit
+ * extension, it is closed after each test.
  */
 public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     /**
-     * Times are short, so that tests need not wait; no half message is given up under a slow one.
+     * Short delays keep the tests fast. The high transaction check limit keeps a slow test from
+     * losing a half message.
      */
     static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(
@@ -80,17 +81,19 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                     1 << 20,
                     new GroupSetup.Transactions(100, 200, 10_000, 3_600_000));
 
-    /** Only against waiting for ever. */
+    /** A generous timeout that only guards against hanging tests. */
     public static final long WAIT_S = 180;
 
-    /** The longest for which a broker holds a request back: what a test waits for comes before. */
+    /**
+     * The longest long-poll timeout that the broker allows, so that the awaited event occurs first.
+     */
     static final long HOLD_MS = 60_000;
 
     final MemoryGroupStore store = new MemoryGroupStore();
     public final Routes routes = new Routes();
     public final Broker broker;
 
-    /** What clients may do. */
+    /** The access rules that the broker applies. */
     public volatile AccessRules rules = AccessRules.NONE;
 
     private volatile boolean isHandingOver;
@@ -102,7 +105,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     private final IoThreads threads = new IoThreads("test-client", 1);
     private final List<RemotingClient> clients = new ArrayList<>();
 
-    /** What a name server would know. */
+    /** An in-memory stand-in for the name server's route table. */
     public static final class Routes implements RouteRegistry {
         final Map<String, Map<GroupName, TopicRoute>> topics = new TreeMap<>();
         final Map<NodeId, BrokerRoute> brokers = new HashMap<>();
@@ -127,8 +130,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
         @Override
         public synchronized void withdrawTopics(
-                GroupName group, Term term, Collection<String> gone) {
-            gone.forEach(topic -> topics.getOrDefault(topic, Map.of()).remove(group));
+                GroupName group, Term term, Collection<String> deleted) {
+            deleted.forEach(topic -> topics.getOrDefault(topic, Map.of()).remove(group));
             topics.values().removeIf(Map::isEmpty);
         }
 
@@ -178,8 +181,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         }
     }
 
-    /** The other nodes of a cluster that has none. */
-    private static final class Nobody implements NodeTransport {
+    /** The transport of a single-node cluster, which has no peers. */
+    private static final class SingleNodeTransport implements NodeTransport {
         @Override
         public NodeId self() {
             return new NodeId("node-1");
@@ -192,11 +195,11 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
         @Override
         public NodeChannel open(String name, ChannelListener listener) {
-            throw new IllegalStateException("a group of one speaks to nobody");
+            throw new IllegalStateException("a standalone group has no peers");
         }
     }
 
-    /** Decides nothing, but lets a test hold a hand-over open. */
+    /** A controller stub that makes no decisions, but lets a test keep a handover in progress. */
     private final class NoController implements Mastership {
         @Override
         public void join(LogEnd end, Consumer<GroupDecision> decisions) {
@@ -220,12 +223,15 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
         @Override
         public void leave() {
-            // It never joined.
+            // This stub never joins, so there is nothing to leave.
         }
     }
 
-    /** A client's end of a connection, and what the broker asked of it, to be released. */
-    public record Client(RemotingChannel channel, BlockingQueue<RemotingCommand> asked) {
+    /**
+     * A client connection, with the queue of requests that the broker has pushed to it. The test
+     * must release those requests.
+     */
+    public record Client(RemotingChannel channel, BlockingQueue<RemotingCommand> pushed) {
 
         public RemotingCommand call(RemotingCommand request) throws Exception {
             return start(request).get(WAIT_S, TimeUnit.SECONDS);
@@ -272,7 +278,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                                 routes,
                                 new ClientZones("", () -> networks),
                                 () -> rules,
-                                new Nobody(),
+                                new SingleNodeTransport(),
                                 (group, identity, logEnd, options) -> Mastership.NONE,
                                 new ThreadEnvironment((name, failure) -> failure.printStackTrace()),
                                 brokerThreads));
@@ -309,7 +315,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         }
     }
 
-    /** The strategy goes. */
+    /** Detaches the replication strategy, so that the broker rejects writes. */
     public void detach() {
         broker.detach(strategy);
     }
@@ -319,11 +325,11 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     }
 
     public Client client() {
-        BlockingQueue<RemotingCommand> asked = new LinkedBlockingQueue<>();
+        BlockingQueue<RemotingCommand> pushed = new LinkedBlockingQueue<>();
         RemotingClient client =
                 new RemotingClient(
                         threads,
-                        (channel, request) -> asked.add(request.retain()),
+                        (channel, request) -> pushed.add(request.retain()),
                         new RemotingOptions());
         clients.add(client);
         String endpoint = broker.endpoint();
@@ -333,7 +339,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                                 (int) TimeUnit.SECONDS.toMillis(WAIT_S))
                         .join(),
-                asked);
+                pushed);
     }
 
     public static RemotingCommand send(String topic, int queueId, String body, String properties) {
@@ -397,14 +403,14 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                                 .encode());
     }
 
-    /** The bodies of the messages in a pull's answer, which is released. */
+    /** Returns the message bodies in a pull response, and releases the response. */
     public static List<String> bodies(RemotingCommand response) {
         return messages(response).stream()
                 .map(message -> StandardCharsets.UTF_8.decode(message.body()).toString())
                 .toList();
     }
 
-    /** The messages in a pull's answer, which is released. */
+    /** Returns the messages in a pull response, and releases the response. */
     static List<StoredMessage> messages(RemotingCommand response) {
         assertCode(ResponseCode.SUCCESS, response);
         ByteBuffer in = ByteBuffer.wrap(response.bodyBytes());

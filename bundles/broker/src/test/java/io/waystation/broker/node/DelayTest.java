@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Delay levels, times of delivery, recalls, as they come over the wire. */
+/** Tests delay levels, scheduled delivery and message recall over the wire protocol. */
 final class DelayTest {
     private static final String KEY = "7F0000010000000000000000000000AB";
 
@@ -40,7 +40,7 @@ final class DelayTest {
     void deliversAfterADelayLevelWithoutItsProperty() throws Exception {
         long sentMs = System.currentTimeMillis();
         assertCode(0, client.call(send("T", 1, "a", property("DELAY", "2") + property("A", "b"))));
-        StoredMessage message = awaited(1, 0);
+        StoredMessage message = awaitMessage(1, 0);
         assertTrue(message.storeTimestamp() >= sentMs + BrokerFixture.PENDING.levelMs(2));
         assertEquals("2", message.property("DELAY"));
         assertEquals("b", message.property("A"));
@@ -53,11 +53,11 @@ final class DelayTest {
         long laterMs = System.currentTimeMillis() + BrokerFixture.PENDING.levelMs(2) + 1;
         String at = property("TIMER_DELIVER_MS", Long.toString(laterMs));
         assertCode(0, client.call(send("T", 1, "timer", at)));
-        assertEquals("2", awaited(1, 0).property("DELAY"));
+        assertEquals("2", awaitMessage(1, 0).property("DELAY"));
     }
 
     @Test
-    void takesEachWayToSayWhen() throws Exception {
+    void supportsEveryDeliveryTimeProperty() throws Exception {
         long nowMs = System.currentTimeMillis();
         assertCode(0, client.call(send("T", 0, "sec", property("TIMER_DELAY_SEC", "1"))));
         assertCode(0, client.call(send("T", 1, "ms", property("TIMER_DELAY_MS", "150"))));
@@ -67,7 +67,7 @@ final class DelayTest {
         assertCode(0, client.call(send("T", 3, "level first", both)));
         long[] delaysMs = {1_000, 150, 200, BrokerFixture.PENDING.levelMs(1)};
         for (int queue = 0; queue < delaysMs.length; queue++) {
-            StoredMessage message = awaited(queue, 0);
+            StoredMessage message = awaitMessage(queue, 0);
             long waitedMs = message.storeTimestamp() - nowMs;
             assertTrue(waitedMs >= delaysMs[queue], "queue " + queue + " after " + waitedMs);
             assertEquals(
@@ -79,7 +79,7 @@ final class DelayTest {
     }
 
     @Test
-    void deliversAtOnceWhatIsPastOrHasLevelZero() throws Exception {
+    void deliversImmediatelyForPastTimeOrLevelZero() throws Exception {
         assertCode(0, client.call(send("T", 0, "past", property("TIMER_DELIVER_MS", "1000"))));
         assertCode(0, client.call(send("T", 0, "before", property("TIMER_DELAY_SEC", "-5"))));
         assertCode(0, client.call(send("T", 0, "zero", property("DELAY", "0"))));
@@ -87,7 +87,7 @@ final class DelayTest {
     }
 
     @Test
-    void refusesWhatIsNoTimeOrTooFarAhead() throws Exception {
+    void rejectsInvalidOrTooDistantDeliveryTime() throws Exception {
         for (String name : List.of("DELAY", "TIMER_DELAY_SEC", "TIMER_DELAY_MS")) {
             assertCode(13, client.call(send("T", 0, "a", property(name, "soon"))));
         }
@@ -99,13 +99,13 @@ final class DelayTest {
     }
 
     @Test
-    void levelsBeyondTheLastAreTheLast() throws Exception {
+    void clampsDelayLevelToHighest() throws Exception {
         assertCode(0, client.call(send("T", 0, "a", property("DELAY", "99"))));
-        assertNotNull(awaited(0, 0));
+        assertNotNull(awaitMessage(0, 0));
     }
 
     @Test
-    void recallsWhatWaits() throws Exception {
+    void recallsScheduledMessage() throws Exception {
         String handle = sendRecallable("gone");
         RemotingCommand recalled = client.call(recall("T", handle));
         assertCode(0, recalled);
@@ -118,7 +118,7 @@ final class DelayTest {
     }
 
     @Test
-    void refusesHandlesThatAreNone() throws Exception {
+    void rejectsInvalidRecallHandles() throws Exception {
         String handle = sendRecallable("stays");
         assertCode(13, client.call(recall("T", "nonsense")));
         assertCode(13, client.call(recall("T", "%%%")));
@@ -130,13 +130,13 @@ final class DelayTest {
     }
 
     @Test
-    void aMessageThatDoesNotWaitHasNoHandle() throws Exception {
+    void unscheduledMessageHasNoRecallHandle() throws Exception {
         RemotingCommand response = client.call(send("T", 0, "a", property("UNIQ_KEY", KEY)));
         assertNull(response.optionalText("recallHandle"));
     }
 
     @Test
-    void readsDelayLevelsAsAnOperatorWritesThem() {
+    void parsesDelayLevelSetting() {
         assertEquals(18, DelayLevels.parse(DelayLevels.DEFAULT).size());
         assertEquals(
                 List.of(1_000L, 120_000L, 10_800_000L, 345_600_000L),
@@ -159,8 +159,8 @@ final class DelayTest {
                 .add("recallHandle", handle);
     }
 
-    /** The message at an offset, which the pull waits for. */
-    private StoredMessage awaited(int queueId, long offset) throws Exception {
+    /** Long-polls for the message at an offset and returns it. */
+    private StoredMessage awaitMessage(int queueId, long offset) throws Exception {
         return messages(client.call(pull("g", "T", queueId, offset, 0x6, "*"))).getFirst();
     }
 }

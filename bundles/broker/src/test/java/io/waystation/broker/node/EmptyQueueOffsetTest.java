@@ -13,7 +13,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class EmptyQueueOffsetTest {
     @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
 
-    /** Otherwise it requests the maximum offset next, and skips what has arrived in between. */
+    /**
+     * Without a start offset, the consumer would query the maximum offset next and skip the
+     * messages that arrived in between.
+     */
     @Test
     void aPushConsumerStartsAtTheBeginningOfAQueueThatIsStillEmpty() throws Exception {
         BrokerFixture.Client client = fixture.client();

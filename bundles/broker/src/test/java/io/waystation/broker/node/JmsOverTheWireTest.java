@@ -41,7 +41,7 @@ final class JmsOverTheWireTest {
                                 .with(JmsField.COUNT, 9)
                                 .with(JmsField.BYTES, 999L)));
 
-        RemotingCommand push = client.asked().remove();
+        RemotingCommand push = client.pushed().remove();
         List<JmsFields> items = JmsFields.decode(push.bodyBytes()).get(JmsField.ITEMS);
         push.release();
         assertEquals(

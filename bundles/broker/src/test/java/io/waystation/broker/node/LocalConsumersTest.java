@@ -32,14 +32,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A broker in zone "default", and consumers of one group in that and in zone "far". */
+/**
+ * Tests local-first consumption with a broker in zone "default" and one consumer group whose
+ * members are in zones "default" and "far".
+ */
 final class LocalConsumersTest {
     private static final MessageQueue FIRST = new MessageQueue("T", "broker-a", 0);
 
-    /** Long enough for an answer that must not come; short for a test. */
+    /** How long a test waits to confirm that no response arrives. */
     private static final int SILENCE_MS = 400;
 
-    private static final int MAY_WAIT = 0x2 | 0x4;
+    private static final int LONG_POLL_FLAGS = 0x2 | 0x4;
 
     @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
     private final Client near = fixture.client();
@@ -108,15 +111,15 @@ final class LocalConsumersTest {
     }
 
     private CompletableFuture<RemotingCommand> startPull(long offset) {
-        return far.start(in("far", pull("G", "T", 0, offset, MAY_WAIT, "*")));
+        return far.start(in("far", pull("G", "T", 0, offset, LONG_POLL_FLAGS, "*")));
     }
 
-    private static void assertWaits(CompletableFuture<RemotingCommand> answer) {
-        assertThrows(TimeoutException.class, () -> answer.get(SILENCE_MS, TimeUnit.MILLISECONDS));
+    private static void assertWaits(CompletableFuture<RemotingCommand> response) {
+        assertThrows(TimeoutException.class, () -> response.get(SILENCE_MS, TimeUnit.MILLISECONDS));
     }
 
     @Test
-    void eachZoneSharesOutTheQueuesAmongItsOwn() throws Exception {
+    void eachZoneRebalancesAmongItsOwnMembers() throws Exception {
         assertEquals(List.of("c-far"), members(far, "far"));
         assertEquals(List.of("c-near"), members(near, "default"));
         localFirst(false);
@@ -125,7 +128,7 @@ final class LocalConsumersTest {
     }
 
     @Test
-    void countsWhatEachZoneWritesAndReads() throws Exception {
+    void countsTrafficPerZone() throws Exception {
         assertCode(0, far.call(in("far", send("T", 1, "from afar", ""))));
         assertCode(0, near.call(send("T", 1, "from nowhere", "")));
         assertEquals(5, bodies(near.call(in("Default", pull("G", "T", 0, 0)))).size());
@@ -141,13 +144,13 @@ final class LocalConsumersTest {
     }
 
     @Test
-    void whoIsKeptOutGoesOnWhereTheOthersWere() throws Exception {
+    void standbyConsumerResumesAtCommittedOffset() throws Exception {
         CompletableFuture<RemotingCommand> held = startPull(1);
         assertWaits(held);
         assertEquals(4, bodies(near.call(in("default", pull("G", "T", 0, 1)))).size());
         assertCode(0, near.call(in("default", commit(4))));
         assertCode(0, far.call(in("far", commit(2))));
-        assertEquals(4, committed(), "what another zone commits does not count");
+        assertEquals(4, committed(), "commits from a standby zone are ignored");
 
         near.channel().close();
         RemotingCommand turn = held.get(40, TimeUnit.SECONDS);
@@ -167,16 +170,17 @@ final class LocalConsumersTest {
     }
 
     @Test
-    void aConsumerIsWhereItsNetworkIsAtOnce() throws Exception {
-        Client silent = fixture.client();
-        assertCode(0, silent.call(heartbeat("c-silent", "G", "T", "*")));
-        assertEquals(List.of("c-silent"), members(silent, ""));
+    void networkMappingChangesConsumerZoneImmediately() throws Exception {
+        Client unzoned = fixture.client();
+        assertCode(0, unzoned.call(heartbeat("c-silent", "G", "T", "*")));
+        assertEquals(List.of("c-silent"), members(unzoned, ""));
         fixture.networks = ZoneNetworks.of(List.of("default@127.0.0.0/8"));
-        assertEquals(List.of("c-near", "c-silent"), members(silent, ""));
-        assertEquals(4, bodies(silent.call(pull("G", "T", 0, 1))).size());
+        assertEquals(List.of("c-near", "c-silent"), members(unzoned, ""));
+        assertEquals(4, bodies(unzoned.call(pull("G", "T", 0, 1))).size());
 
         fixture.networks = ZoneNetworks.of(List.of("office@127.0.0.0/8"));
-        CompletableFuture<RemotingCommand> held = silent.start(pull("G", "T", 0, 1, MAY_WAIT, "*"));
+        CompletableFuture<RemotingCommand> held =
+                unzoned.start(pull("G", "T", 0, 1, LONG_POLL_FLAGS, "*"));
         assertWaits(held);
         near.channel().close();
         far.channel().close();
@@ -184,7 +188,7 @@ final class LocalConsumersTest {
     }
 
     @Test
-    void aPullThatWaitsForMessagesIsNotGivenThoseOfAnotherZone() throws Exception {
+    void heldPullGetsNoMessagesOnceAnotherZoneIsServed() throws Exception {
         near.channel().close();
         Client sender = fixture.client();
         CompletableFuture<RemotingCommand> held = startPull(5);
@@ -197,7 +201,7 @@ final class LocalConsumersTest {
     }
 
     @Test
-    void whoAsksByPopWaitsForItsZonesTurn() throws Exception {
+    void popWaitsUntilItsZoneIsServed() throws Exception {
         CompletableFuture<RemotingCommand> held = far.start(in("far", pop()));
         assertWaits(held);
         assertEquals(4, bodies(near.call(in("default", pop()))).size());
@@ -241,7 +245,7 @@ final class LocalConsumersTest {
     }
 
     @Test
-    void aLockGoesOverWhenItsOwnerHearsThatAnotherZoneIsServed() throws Exception {
+    void lockMovesToServedZoneAfterOwnerFailsToRenew() throws Exception {
         near.channel().close();
         Client next = fixture.client();
         awaitServed("far");
@@ -252,15 +256,18 @@ final class LocalConsumersTest {
         assertEquals(Set.of(FIRST), locked(next, "default", "c-next"));
     }
 
-    /** Until the end of a connection is known. */
+    /**
+     * Pulls until the broker serves a zone, which happens once it has noticed that the other zone's
+     * consumer disconnected.
+     */
     private void awaitServed(String zone) throws Exception {
         long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(BrokerFixture.WAIT_S);
-        RemotingCommand answer;
+        RemotingCommand response;
         do {
-            answer = far.call(in(zone, pull("G", "T", 0, 1)));
-            answer.release();
-        } while (answer.code() != 0 && System.nanoTime() - untilNs < 0);
-        assertFalse(answer.code() != 0, "zone " + zone + " is served");
+            response = far.call(in(zone, pull("G", "T", 0, 1)));
+            response.release();
+        } while (response.code() != 0 && System.nanoTime() - untilNs < 0);
+        assertFalse(response.code() != 0, "zone " + zone + " is served");
     }
 
     private static Set<MessageQueue> locked(Client client, String zone, String clientId)

@@ -32,11 +32,11 @@ final class MembershipTest {
     @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
 
     @Test
-    void tellsMembersOfEachOther() throws Exception {
+    void notifiesMembersWhenAnotherJoins() throws Exception {
         Client first = fixture.client();
-        RemotingCommand answer = first.call(heartbeat("c1", "g", "T", "*"));
-        assertCode(0, answer);
-        assertEquals("false", answer.optionalText("IS_SUPPORT_HEART_BEAT_V2"));
+        RemotingCommand response = first.call(heartbeat("c1", "g", "T", "*"));
+        assertCode(0, response);
+        assertEquals("false", response.optionalText("IS_SUPPORT_HEART_BEAT_V2"));
         assertNotified(first);
         Client second = fixture.client();
         assertCode(0, second.call(heartbeat("c2", "g", "T", "*")));
@@ -46,11 +46,11 @@ final class MembershipTest {
         assertEquals(List.of("c1", "c2"), members(second));
 
         assertCode(0, second.call(heartbeat("c2", "g", "T", "*")));
-        assertNull(first.asked().poll(200, TimeUnit.MILLISECONDS), "nothing has changed");
+        assertNull(first.pushed().poll(200, TimeUnit.MILLISECONDS), "nothing has changed");
     }
 
     @Test
-    void noticesALeaveALostConnectionAndAChangedSubscription() throws Exception {
+    void notifiesOnLeaveDisconnectAndSubscriptionChange() throws Exception {
         Client stays = fixture.client();
         Client leaves = fixture.client();
         Client dies = fixture.client();
@@ -74,9 +74,12 @@ final class MembershipTest {
         assertNotified(stays);
     }
 
-    /** As RocketMQ's clients do when a heartbeat is under way: they leave out the next. */
+    /**
+     * RocketMQ's clients skip a heartbeat while another is in flight, so a pull can carry a newer
+     * subscription than the last heartbeat.
+     */
     @Test
-    void asksAMemberWhoseSqlFilterIsNewerThanItsHeartbeat() throws Exception {
+    void queriesMemberWhoseSqlFilterIsNewerThanItsHeartbeat() throws Exception {
         Client member = fixture.client();
         assertCode(0, member.call(heartbeat("c1", "g", "T", "A", 1)));
         assertNotified(member);
@@ -85,14 +88,16 @@ final class MembershipTest {
         pull.remove("expressionType").add("expressionType", "SQL92");
         assertCode(ResponseCode.SUBSCRIPTION_NOT_LATEST, member.call(pull.add("subVersion", 2)));
 
-        RemotingCommand asked = member.asked().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
-        assertNotNull(asked, "asked in time");
-        assertEquals(RequestCode.GET_CONSUMER_RUNNING_INFO, asked.code());
-        assertEquals("c1", asked.requiredText("clientId"));
-        String told =
+        RemotingCommand request = member.pushed().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+        assertNotNull(request, "no request arrived");
+        assertEquals(RequestCode.GET_CONSUMER_RUNNING_INFO, request.code());
+        assertEquals("c1", request.requiredText("clientId"));
+        String runningInfo =
                 "{\"subscriptionSet\":[{\"topic\":\"T\",\"subString\":\"B\",\"subVersion\":2,"
                         + "\"tagsSet\":[\"B\"],\"codeSet\":[66]}]}";
-        member.channel().respond(asked.response(0).withBody(told.getBytes(StandardCharsets.UTF_8)));
+        member.channel()
+                .respond(
+                        request.response(0).withBody(runningInfo.getBytes(StandardCharsets.UTF_8)));
         assertNotified(member);
         RemotingCommand again = pull("g", "T", 0, 0, 0, "").remove("subVersion");
         assertEquals(List.of("for B"), bodies(member.call(again.add("subVersion", 2))));
@@ -115,11 +120,11 @@ final class MembershipTest {
         assertCode(
                 ResponseCode.SUBSCRIPTION_NOT_LATEST,
                 member.call(pull.add("subVersion", 2).add("expressionType", "SQL92")));
-        assertNull(member.asked().poll());
+        assertNull(member.pushed().poll());
     }
 
     @Test
-    void makesTheGroupAndItsRetryTopicAtTheFirstHeartbeat() throws Exception {
+    void createsGroupAndRetryTopicOnFirstHeartbeat() throws Exception {
         Client client = fixture.client();
         assertCode(0, client.call(heartbeat("c1", "g", "T", "*")));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(BrokerFixture.WAIT_S);
@@ -141,15 +146,15 @@ final class MembershipTest {
     }
 
     @Test
-    void answersOneWhenNobodyIsThere() throws Exception {
+    void memberListOfEmptyGroupFailsWithSystemError() throws Exception {
         assertCode(1, fixture.client().call(memberRequest()));
     }
 
     private static void assertNotified(Client client) throws InterruptedException {
-        RemotingCommand asked = client.asked().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
-        assertNotNull(asked, "told in time");
-        assertEquals(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, asked.code());
-        assertEquals("g", asked.requiredText("consumerGroup"));
+        RemotingCommand request = client.pushed().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+        assertNotNull(request, "no notification arrived");
+        assertEquals(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, request.code());
+        assertEquals("g", request.requiredText("consumerGroup"));
     }
 
     private static List<String> members(Client client) throws Exception {

@@ -46,7 +46,7 @@ final class PopRequestTest {
 
     @Test
     void popsAndAcknowledges() throws Exception {
-        sent("a", "b");
+        sendAll("a", "b");
         RemotingCommand response = client.call(pop(LONG_MS, 0));
         PopResponseHeader header = PopResponseHeader.decode(response);
         assertEquals("0 1 0", header.startOffsets());
@@ -67,20 +67,20 @@ final class PopRequestTest {
     }
 
     @Test
-    void answersWhoWaits() throws Exception {
-        sent("a");
+    void completesLongPollWhenMessageArrives() throws Exception {
+        sendAll("a");
         assertEquals(List.of("a"), bodies(client.call(pop(LONG_MS, 0))));
         CompletableFuture<RemotingCommand> waiting =
                 client.start(pop(LONG_MS, BrokerFixture.HOLD_MS));
         assertCode(ResponseCode.POLLING_TIMEOUT, client.call(pop(LONG_MS, 0)));
         assertFalse(waiting.isDone());
-        sent("b");
+        sendAll("b");
         assertEquals(List.of("b"), bodies(waiting.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS)));
     }
 
     @Test
     void acknowledgesMany() throws Exception {
-        sent("a", "b", "c");
+        sendAll("a", "b", "c");
         PopResponseHeader header = header(client.call(pop(LONG_MS, 0)));
         assertCode(0, client.call(batch(header, 0, 2)));
         assertEquals(1, offset(1));
@@ -90,8 +90,8 @@ final class PopRequestTest {
     }
 
     @Test
-    void letsComeAgainWhatIsNotAcknowledged() throws Exception {
-        sentWith(property("TAGS", "A"), "a");
+    void redeliversUnacknowledgedMessage() throws Exception {
+        sendWith(property("TAGS", "A"), "a");
         PopResponseHeader first = header(client.call(pop(SHORT_MS, 0)));
         StoredMessage again = only(client.call(pop(LONG_MS, BrokerFixture.HOLD_MS)));
         assertEquals("T", again.topic());
@@ -108,13 +108,13 @@ final class PopRequestTest {
     }
 
     @Test
-    void givesUpToTheDeadLetters() throws Exception {
+    void deadLettersMessageAfterRetryLimit() throws Exception {
         assertCode(
                 0,
                 client.call(
                         RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                                 .withBody(new SubscriptionGroupConfig("g", 1).encode())));
-        sent("a");
+        sendAll("a");
         only(client.call(pop(SHORT_MS, 0)));
         only(client.call(pop(SHORT_MS, BrokerFixture.HOLD_MS)));
         RemotingCommand dead = pullDeadLetters();
@@ -123,7 +123,10 @@ final class PopRequestTest {
         assertCode(ResponseCode.POLLING_TIMEOUT, client.call(pop(LONG_MS, 500)));
     }
 
-    /** Waits for the first one: the topic is made by it. */
+    /**
+     * Pulls from the dead-letter topic, retrying until the first dead letter has created that
+     * topic.
+     */
     private RemotingCommand pullDeadLetters() throws Exception {
         RemotingCommand pull = pull("g", "%DLQ%g", 0, 0, 0x6, "*");
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(BrokerFixture.WAIT_S);
@@ -135,8 +138,8 @@ final class PopRequestTest {
     }
 
     @Test
-    void changesTheTimeOfADelivery() throws Exception {
-        sent("a");
+    void changesInvisibleTime() throws Exception {
+        sendAll("a");
         PopResponseHeader first = header(client.call(pop(LONG_MS, 0)));
         RemotingCommand change =
                 acknowledge("T", 1, receipt(first, 0), 0).add("invisibleTime", SHORT_MS);
@@ -153,7 +156,7 @@ final class PopRequestTest {
 
     @Test
     void doesNotCountASuspendedAttempt() throws Exception {
-        sent("a");
+        sendAll("a");
         PopResponseHeader first = header(client.call(pop(LONG_MS, 0)));
         RemotingCommand change =
                 acknowledge("T", 1, receipt(first, 0), 0)
@@ -165,7 +168,7 @@ final class PopRequestTest {
 
     @Test
     void popsInOrder() throws Exception {
-        sent("a", "b");
+        sendAll("a", "b");
         PopResponseHeader first = header(client.call(pop(SHORT_MS, 0).add("order", true)));
         assertEquals(PopCheck.ORDERED_QUEUE, first.reviveQueue());
         RemotingCommand again = client.call(pop(LONG_MS, BrokerFixture.HOLD_MS).add("order", true));
@@ -175,8 +178,8 @@ final class PopRequestTest {
 
     @Test
     void filtersByTags() throws Exception {
-        sentWith(property("TAGS", "A"), "a");
-        sentWith(property("TAGS", "B"), "b");
+        sendWith(property("TAGS", "A"), "a");
+        sendWith(property("TAGS", "B"), "b");
         RemotingCommand request = pop(LONG_MS, 0).add("expType", "TAG").add("exp", "B");
         assertEquals(List.of("b"), bodies(client.call(request)));
         RemotingCommand unknown = pop(LONG_MS, 0).add("expType", "XPATH").add("exp", "B");
@@ -184,9 +187,9 @@ final class PopRequestTest {
     }
 
     @Test
-    void refusesWhatItCannotDo() throws Exception {
+    void rejectsInvalidRequests() throws Exception {
         assertCode(ResponseCode.TOPIC_NOT_EXIST, client.call(pop(LONG_MS, 0)));
-        sent("a");
+        sendAll("a");
         RemotingCommand queue = pop(LONG_MS, 0).remove("queueId").add("queueId", 99);
         assertCode(ResponseCode.INVALID_PARAMETER, client.call(queue));
         RemotingCommand none = pop(LONG_MS, 0).remove("maxMsgNums").add("maxMsgNums", 0);
@@ -202,8 +205,8 @@ final class PopRequestTest {
     }
 
     @Test
-    void assignsQueuesAsTheGroupAsksForThem() throws Exception {
-        sent("a");
+    void assignsQueuesByStrategyAndRequestMode() throws Exception {
+        sendAll("a");
         Client second = fixture.client();
         assertCode(0, client.call(heartbeat("c1", "g", "T", "*")));
         assertCode(0, second.call(heartbeat("c2", "g", "T", "*")));
@@ -222,7 +225,7 @@ final class PopRequestTest {
 
     @Test
     void assignsTheQueuesOfAllBrokerGroups() throws Exception {
-        sent("a");
+        sendAll("a");
         GroupName other = new GroupName("broker-b");
         fixture.routes.publishTopics(
                 other, new Term(1), List.of(new TopicRoute("T", 2, 2, QueueData.PERM_READ, 0)));
@@ -282,13 +285,13 @@ final class PopRequestTest {
                 .withBody(body.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void sent(String... bodies) throws Exception {
+    private void sendAll(String... bodies) throws Exception {
         for (String body : bodies) {
-            sentWith("", body);
+            sendWith("", body);
         }
     }
 
-    private void sentWith(String properties, String body) throws Exception {
+    private void sendWith(String properties, String body) throws Exception {
         RemotingCommand response = client.call(send("T", 1, body, properties));
         assertCode(0, response);
         response.release();
@@ -340,7 +343,7 @@ final class PopRequestTest {
                 .withBody(body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** As a client makes it for a message of the topic itself. */
+    /** Builds the receipt as a client does for a message that was not retried. */
     private static String receipt(PopResponseHeader header, long offset) {
         return new PopCheck(
                         header.popTimeMs(),
@@ -357,7 +360,7 @@ final class PopRequestTest {
         return Objects.requireNonNull(again.property("POP_CK"));
     }
 
-    /** Of an answer, which is released. */
+    /** Decodes the header of a POP response, and releases the response. */
     private static PopResponseHeader header(RemotingCommand response) {
         assertCode(0, response);
         response.release();

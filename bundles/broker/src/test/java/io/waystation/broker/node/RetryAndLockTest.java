@@ -32,11 +32,12 @@ final class RetryAndLockTest {
     private final Client client = fixture.client();
 
     @Test
-    void storesWhatIsSentBackInTheRetryTopic() throws Exception {
-        String id = sent(send("T", 1, "body", property("TAGS", "A") + property("KEYS", "k")));
+    void storesSentBackMessageInRetryTopic() throws Exception {
+        String id =
+                sendAndGetId(send("T", 1, "body", property("TAGS", "A") + property("KEYS", "k")));
         long sentMs = System.currentTimeMillis();
-        assertCode(0, client.call(back(id, 0, 16)));
-        StoredMessage retried = awaited("%RETRY%g", 0);
+        assertCode(0, client.call(sendBack(id, 0, 16)));
+        StoredMessage retried = awaitMessage("%RETRY%g", 0);
         assertTrue(
                 retried.storeTimestamp() - sentMs >= BrokerFixture.PENDING.levelMs(3),
                 "not before its delay level 3");
@@ -46,31 +47,31 @@ final class RetryAndLockTest {
         assertEquals(1, retried.reconsumeTimes());
         assertEquals(1_700_000_000_000L, retried.bornTimestamp());
 
-        assertCode(0, client.call(back(retried.offsetMessageId(), 0, 16)));
-        StoredMessage again = awaited("%RETRY%g", 1);
+        assertCode(0, client.call(sendBack(retried.offsetMessageId(), 0, 16)));
+        StoredMessage again = awaitMessage("%RETRY%g", 1);
         assertEquals(2, again.reconsumeTimes());
         assertEquals(id, again.property("ORIGIN_MESSAGE_ID"), "the first one");
         assertEquals("T", again.property("RETRY_TOPIC"));
     }
 
     @Test
-    void givesUpToTheDeadLettersPastTheLimit() throws Exception {
-        String id = sent(send("T", 0, "body", ""));
-        assertCode(0, client.call(back(id, 0, 0)));
+    void deadLettersMessageAfterRetryLimit() throws Exception {
+        String id = sendAndGetId(send("T", 0, "body", ""));
+        assertCode(0, client.call(sendBack(id, 0, 0)));
         StoredMessage dead = only("%DLQ%g");
         assertEquals("T", dead.property("DLQ_ORIGIN_TOPIC"));
         assertEquals(id, dead.property("DLQ_ORIGIN_MESSAGE_ID"));
-        assertCode(0, client.call(back(id, -1, 16)));
+        assertCode(0, client.call(sendBack(id, -1, 16)));
         assertEquals(2, bodies(client.call(pull("g", "%DLQ%g", 0, 0))).size());
         assertCode(17, client.call(pull("g", "%RETRY%g", 0, 0)));
     }
 
     @Test
-    void takesARetryThatAConsumerSendsItselfAfterItsDelay() throws Exception {
+    void delaysMessageSentDirectlyToRetryTopic() throws Exception {
         RemotingCommand retry =
                 send("%RETRY%g", 0, "body", property("DELAY", "4") + property("A", "b"));
         assertCode(0, client.call(retry.remove("j").add("j", 2).add("l", 2)));
-        StoredMessage stored = awaited("%RETRY%g", 0);
+        StoredMessage stored = awaitMessage("%RETRY%g", 0);
         assertEquals("4", stored.property("DELAY"));
         assertEquals("b", stored.property("A"));
         assertEquals(2, stored.reconsumeTimes());
@@ -80,7 +81,7 @@ final class RetryAndLockTest {
     }
 
     @Test
-    void takesWhatAnOrderlyConsumerSendsBackForDead() throws Exception {
+    void deadLettersMessageSentBackByOrderlyConsumer() throws Exception {
         assertCode(0, client.call(heartbeat("c1", "g", "T", "*")));
         lock("c1", Set.of());
         RemotingCommand last = send("%RETRY%g", 0, "given up", property("DELAY", "4"));
@@ -89,14 +90,14 @@ final class RetryAndLockTest {
     }
 
     @Test
-    void refusesToSendBackWhatIsNotThere() throws Exception {
+    void rejectsSendBackOfUnknownMessage() throws Exception {
         String nowhere = "7F00000100002A9F0000000000000007";
-        assertCode(1, client.call(back(nowhere, 0, 16)));
+        assertCode(1, client.call(sendBack(nowhere, 0, 16)));
     }
 
     @Test
     void locksQueuesForOneClientAtATime() throws Exception {
-        sent(send("T", 0, "a", ""));
+        sendAndGetId(send("T", 0, "a", ""));
         MessageQueue first = new MessageQueue("T", "broker-a", 0);
         MessageQueue second = new MessageQueue("T", "broker-a", 1);
         MessageQueue elsewhere = new MessageQueue("T", "broker-b", 0);
@@ -127,14 +128,14 @@ final class RetryAndLockTest {
         return locked;
     }
 
-    private String sent(RemotingCommand send) throws Exception {
+    private String sendAndGetId(RemotingCommand send) throws Exception {
         RemotingCommand response = client.call(send);
         assertCode(0, response);
         return SendResponseHeader.decode(response).messageId();
     }
 
-    /** The message at an offset of queue 0, which the pull waits for. */
-    private StoredMessage awaited(String topic, long offset) throws Exception {
+    /** Long-polls for the message at an offset of queue 0 and returns it. */
+    private StoredMessage awaitMessage(String topic, long offset) throws Exception {
         return messages(client.call(pull("g", topic, 0, offset, 0x6, "*"))).getFirst();
     }
 
@@ -144,7 +145,7 @@ final class RetryAndLockTest {
         return messages.getFirst();
     }
 
-    private static RemotingCommand back(String messageId, int delayLevel, int retriesMax) {
+    private static RemotingCommand sendBack(String messageId, int delayLevel, int retriesMax) {
         return RemotingCommand.request(RequestCode.CONSUMER_SEND_MSG_BACK)
                 .add("offset", OffsetMessageId.decode(messageId).physicalOffset())
                 .add("group", "g")

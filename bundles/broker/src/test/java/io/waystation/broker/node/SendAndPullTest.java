@@ -39,7 +39,7 @@ final class SendAndPullTest {
     private final Client client = fixture.client();
 
     @Test
-    void answersASendWithAllThatClientsRead() throws Exception {
+    void sendResponseHasAllFieldsThatClientsRead() throws Exception {
         RemotingCommand response =
                 client.call(send("T", 2, "hello", property("UNIQ_KEY", "0A0B0C")));
         assertCode(0, response);
@@ -55,7 +55,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void givesBackWhatWasSentInOrder() throws Exception {
+    void returnsMessagesInSendOrder() throws Exception {
         for (int i = 0; i < 40; i++) {
             assertCode(0, client.call(send("T", 1, "m" + i, "")));
         }
@@ -70,7 +70,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void takesTheOldFormAndOneWaySends() throws Exception {
+    void acceptsLegacyAndOneWaySends() throws Exception {
         RemotingCommand old =
                 RemotingCommand.request(RequestCode.SEND_MESSAGE)
                         .add("producerGroup", "p")
@@ -115,7 +115,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void refusesWhatCannotBeSentWithTheRightCode() throws Exception {
+    void rejectsInvalidSendsWithMatchingCode() throws Exception {
         assertCode(29, client.call(send("not legal", 0, "a", "")));
         assertCode(29, client.call(send("x".repeat(128), 0, "a", "")));
         assertCode(16, client.call(send("TBW102", 0, "a", "")));
@@ -133,7 +133,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void refusesUnknownTopicsWhenTheyAreNotMadeOnFirstSend() throws Exception {
+    void rejectsUnknownTopicWithoutAutoCreation() throws Exception {
         try (BrokerFixture strict = new BrokerFixture(new GroupSetup.Topics(false, 4))) {
             assertCode(17, strict.client().call(send("T", 0, "a", "")));
             assertFalse(strict.routes.has("TBW102"));
@@ -143,7 +143,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void answersAtOnceWhenThereIsNoStrategy() throws Exception {
+    void failsSendImmediatelyWithoutStrategy() throws Exception {
         fixture.detach();
         assertCode(14, client.call(send("T", 0, "a", "")));
         assertFalse(fixture.routes.hasBroker());
@@ -153,7 +153,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void answersSendsUnderWayWhenMastershipEnds() throws Exception {
+    void failsInFlightSendsWhenMastershipEnds() throws Exception {
         fixture.log().hold(true);
         CompletableFuture<RemotingCommand> waiting = client.start(send("T", 0, "a", ""));
         while (fixture.broker.status().uncommittedBatches() == 0) {
@@ -164,7 +164,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void keepsTheProtocolsTableOfPullAnswers() throws Exception {
+    void returnsProtocolPullResponseCodes() throws Exception {
         assertCode(0, client.call(send("T", 0, "a", property("TAGS", "A"))));
         assertCode(0, client.call(send("T", 0, "b", property("TAGS", "B"))));
         assertPulled(19, 2, client.call(pull("g", "T", 0, 2)));
@@ -200,7 +200,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void holdsAPullUntilAMessageComes() throws Exception {
+    void holdsPullUntilMessageArrives() throws Exception {
         assertCode(0, client.call(send("T", 0, "a", "")));
         CompletableFuture<RemotingCommand> held = client.start(pull("g", "T", 0, 1, SUSPEND, "*"));
         assertCode(0, client.call(send("T", 1, "other queue", "")));
@@ -210,7 +210,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void holdsOnWhenWhatCameIsNotWanted() throws Exception {
+    void keepsHoldingPullWhenNewMessageDoesNotMatch() throws Exception {
         assertCode(0, client.call(send("T", 0, "a", property("TAGS", "A"))));
         CompletableFuture<RemotingCommand> held = client.start(pull("g", "T", 0, 1, SUSPEND, "B"));
         assertCode(0, client.call(send("T", 0, "a", property("TAGS", "A"))));
@@ -220,14 +220,14 @@ final class SendAndPullTest {
     }
 
     @Test
-    void answersAHeldPullWhenItsTimeIsOver() throws Exception {
+    void completesHeldPullOnTimeout() throws Exception {
         assertCode(0, client.call(send("T", 0, "a", "")));
-        RemotingCommand short_ =
+        RemotingCommand shortPoll =
                 pull("g", "T", 0, 1, SUSPEND, "*")
                         .remove("suspendTimeoutMillis")
                         .add("suspendTimeoutMillis", 300);
         long start = System.nanoTime();
-        assertPulled(19, 1, client.call(short_));
+        assertPulled(19, 1, client.call(shortPoll));
         long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         assertTrue(tookMs >= 300, tookMs + " ms");
     }
@@ -247,7 +247,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void boundsAnAnswerInBytes() throws Exception {
+    void limitsPullResponseSize() throws Exception {
         for (int i = 0; i < 6; i++) {
             assertCode(0, client.call(send("T", 0, "x".repeat(1 << 20), "")));
         }
@@ -268,7 +268,7 @@ final class SendAndPullTest {
         RemotingCommand committing =
                 pull("k", "T", 0, 1, 0x1 | 0x4, "*").remove("commitOffset").add("commitOffset", 1);
         client.call(committing).release();
-        // The pull's answer does not wait for the offset that came with it.
+        // Poll, because the pull response does not wait for the piggybacked offset commit.
         long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(BrokerFixture.WAIT_S);
         while (offset(client.call(offsetQuery("k", 0))) != 1) {
             assertTrue(System.nanoTime() < untilNs, "committed in time");
@@ -296,7 +296,7 @@ final class SendAndPullTest {
     }
 
     @Test
-    void tellsTheOffsetsOfAQueue() throws Exception {
+    void reportsQueueOffsets() throws Exception {
         for (int i = 0; i < 3; i++) {
             assertCode(0, client.call(send("T", 0, "a", "")));
         }
@@ -316,14 +316,14 @@ final class SendAndPullTest {
     }
 
     @Test
-    void answersUnknownRequestsWithThree() throws Exception {
+    void rejectsUnknownRequestCodeAsUnsupported() throws Exception {
         RemotingCommand response = client.call(RemotingCommand.request(9_999));
         assertCode(3, response);
         assertEquals(" request type 9999 not supported", response.remark());
     }
 
     @Test
-    void answersEverySendOfAFlood() throws Exception {
+    void respondsToEverySendUnderOverload() throws Exception {
         List<CompletableFuture<RemotingCommand>> sent = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
             sent.add(client.start(send("T", i % 4, "m" + i, "")));
@@ -334,16 +334,16 @@ final class SendAndPullTest {
             assertTrue(code == 0 || code == 2, "code " + code);
             stored += code == 0 ? 1 : 0;
         }
-        long there = 0;
+        long inQueues = 0;
         for (int queue = 0; queue < 4; queue++) {
-            there +=
+            inQueues +=
                     offset(
                             client.call(
                                     RemotingCommand.request(RequestCode.GET_MAX_OFFSET)
                                             .add("topic", "T")
                                             .add("queueId", queue)));
         }
-        assertEquals(stored, there);
+        assertEquals(stored, inQueues);
     }
 
     private static ByteBuffer bytes(String text) {

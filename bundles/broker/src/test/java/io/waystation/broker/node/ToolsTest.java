@@ -41,7 +41,7 @@ final class ToolsTest {
     private final Client client = fixture.client();
 
     @Test
-    void findsAMessageByItsPlace() throws Exception {
+    void findsMessageByPhysicalOffset() throws Exception {
         RemotingCommand response = client.call(send("T", 0, "here", ""));
         String id = SendResponseHeader.decode(response).messageId();
         long offset = OffsetMessageId.decode(id).physicalOffset();
@@ -78,7 +78,7 @@ final class ToolsTest {
     }
 
     @Test
-    void makesChangesAndDeletesTopics() throws Exception {
+    void createsUpdatesAndDeletesTopics() throws Exception {
         assertCode(0, client.call(createTopic("N", 3, 6)));
         TopicConfig config = topicConfig();
         assertEquals(3, config.readQueueNums());
@@ -159,7 +159,7 @@ final class ToolsTest {
     }
 
     @Test
-    void makesChangesAndDeletesConsumerGroups() throws Exception {
+    void createsUpdatesAndDeletesConsumerGroups() throws Exception {
         byte[] body =
                 "{\"groupName\":\"g\",\"consumeEnable\":false,\"retryMaxTimes\":3}"
                         .getBytes(StandardCharsets.UTF_8);
@@ -195,7 +195,7 @@ final class ToolsTest {
     }
 
     @Test
-    void countsWhatIsThereAndWhatIsConsumed() throws Exception {
+    void reportsTopicAndConsumeStatistics() throws Exception {
         for (int i = 0; i < 3; i++) {
             assertCode(0, client.call(send("T", 0, "a", "")));
         }

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Half messages, their end and the questions about them, as they come over the wire. */
+/**
+ * Tests half messages, their commit and rollback, and transaction checks over the wire protocol.
+ */
 final class TransactionOverTheWireTest {
     private static final String KEY = "7F0000010000000000000000000000AB";
 
@@ -35,7 +37,7 @@ final class TransactionOverTheWireTest {
     private final Client client = fixture.client();
 
     @Test
-    void answersAHalfMessageWithWhatEndsIt() throws Exception {
+    void halfMessageResponseCarriesItsPosition() throws Exception {
         SendResponseHeader sent = sendHalf("a");
         assertEquals(KEY, sent.transactionId());
         assertEquals(OffsetMessageId.decode(sent.messageId()).physicalOffset(), sent.queueOffset());
@@ -48,7 +50,7 @@ final class TransactionOverTheWireTest {
     }
 
     @Test
-    void commitsWithoutTheMarkOfAHalf() throws Exception {
+    void commitRemovesTransactionProperty() throws Exception {
         SendResponseHeader sent = sendHalf("a");
         assertCode(0, client.call(end(sent.queueOffset(), SysFlag.TRANSACTION_COMMIT)));
         StoredMessage message = messages(client.call(pull("g", "T", 1, 0))).getFirst();
@@ -59,7 +61,10 @@ final class TransactionOverTheWireTest {
         assertEquals(SysFlag.TRANSACTION_COMMIT, message.sysFlag() & SysFlag.TRANSACTION_MASK);
     }
 
-    /** Under async, a new master can give the position of a lost half message to another one. */
+    /**
+     * Under the {@code async} strategy, a new master can reuse the position of a lost half message
+     * for another one.
+     */
     @Test
     void theOutcomeOfALostHalfMessageDoesNotEndItsSuccessor() throws Exception {
         long position = sendHalf("successor").queueOffset();
@@ -77,7 +82,7 @@ final class TransactionOverTheWireTest {
     }
 
     @Test
-    void refusesEndsThatAreNone() throws Exception {
+    void rejectsInvalidEndTransactionRequests() throws Exception {
         long position = sendHalf("a").queueOffset();
         assertCode(1, client.call(end(position, 4)));
         RemotingCommand otherOffset = end(position, SysFlag.TRANSACTION_COMMIT);
@@ -93,9 +98,9 @@ final class TransactionOverTheWireTest {
     }
 
     @Test
-    void asksAProducerThatItKnowsFromItsSendAlone() throws Exception {
+    void checksWithProducerThatSentNoHeartbeat() throws Exception {
         long position = sendHalf("a").queueOffset();
-        RemotingCommand check = asked();
+        RemotingCommand check = nextPushedRequest();
         assertEquals(RequestCode.CHECK_TRANSACTION_STATE, check.code());
         assertEquals(position, check.requiredLong("tranStateTableOffset"));
         assertEquals(position, check.requiredLong("commitLogOffset"));
@@ -116,31 +121,31 @@ final class TransactionOverTheWireTest {
     }
 
     @Test
-    void asksAnotherMemberWhenTheSenderHasGone() throws Exception {
+    void checksWithAnotherProducerAfterSenderDisconnects() throws Exception {
         sendHalf("a");
         Client other = fixture.client();
         assertCode(0, other.call(BrokerFixture.heartbeat("c2", "g", "T", "*")));
         client.channel().close();
         RemotingCommand check = null;
         while (check == null || check.code() != RequestCode.CHECK_TRANSACTION_STATE) {
-            check = other.asked().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
+            check = other.pushed().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
             assertNotNull(check, "asked in time");
             check.release();
         }
     }
 
     @Test
-    void immunityPutsTheQuestionOff() throws Exception {
+    void immunityDelaysTransactionCheck() throws Exception {
         String properties = property("CHECK_IMMUNITY_TIME_IN_SECONDS", "1");
         long sentMs = System.currentTimeMillis();
         half("a", properties);
-        asked().release();
-        long askedMs = System.currentTimeMillis();
-        assertEquals(true, askedMs - sentMs >= 1_000, "asked after " + (askedMs - sentMs));
+        nextPushedRequest().release();
+        long checkedMs = System.currentTimeMillis();
+        assertEquals(true, checkedMs - sentMs >= 1_000, "asked after " + (checkedMs - sentMs));
     }
 
     @Test
-    void refusesHalvesThatCannotBe() throws Exception {
+    void rejectsInvalidHalfMessages() throws Exception {
         String half = property("TRAN_MSG", "true");
         assertCode(13, client.call(send("T", 0, "a", half + property("DELAY", "1"))));
         assertCode(
@@ -153,9 +158,9 @@ final class TransactionOverTheWireTest {
                                 half + property("CHECK_IMMUNITY_TIME_IN_SECONDS", "long"))));
     }
 
-    private RemotingCommand asked() throws Exception {
+    private RemotingCommand nextPushedRequest() throws Exception {
         return Objects.requireNonNull(
-                client.asked().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS), "asked in time");
+                client.pushed().poll(BrokerFixture.WAIT_S, TimeUnit.SECONDS), "asked in time");
     }
 
     private SendResponseHeader sendHalf(String body) throws Exception {

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.replica.CopyFetch.State;
-import io.waystation.broker.replica.CopyMessage.Ask;
-import io.waystation.broker.replica.CopyMessage.Offer;
-import io.waystation.broker.replica.CopyMessage.Piece;
-import io.waystation.broker.replica.CopyMessage.Read;
+import io.waystation.broker.replica.CopyMessage.Chunk;
+import io.waystation.broker.replica.CopyMessage.ChunkRequest;
+import io.waystation.broker.replica.CopyMessage.FileList;
 import io.waystation.broker.replica.CopyMessage.Refusal;
+import io.waystation.broker.replica.CopyMessage.SnapshotRequest;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -31,7 +31,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 
-/** One node copies another's store over a network that loses and damages what it carries. */
+/** Tests the download of a store over a network that loses and corrupts messages. */
 class CopyTest {
     private static final NodeId HERE = new NodeId("here");
     private static final NodeId THERE = new NodeId("there");
@@ -43,18 +43,18 @@ class CopyTest {
     private final Random random = new Random(7);
     private final Deque<ByteBuffer> toServer = new ArrayDeque<>();
     private final Deque<ByteBuffer> toFetch = new ArrayDeque<>();
-    private final byte[] large = new byte[3 * CopyMessage.PIECE_BYTES + 1000];
+    private final byte[] large = new byte[3 * CopyMessage.CHUNK_BYTES + 1000];
     private final byte[] small = {1, 2, 3};
-    private final Path folder;
+    private final Path directory;
     private final Path outgoing;
     private final CopyServer server;
     private final CopyFetch fetch;
     private int snapshots;
-    private int underWayMost;
+    private int inFlightMax;
 
-    CopyTest(@TempDir Path folder) {
-        this.folder = folder;
-        outgoing = folder.resolve("outgoing");
+    CopyTest(@TempDir Path directory) {
+        this.directory = directory;
+        outgoing = directory.resolve("outgoing");
         random.nextBytes(large);
         server =
                 new CopyServer(
@@ -63,7 +63,7 @@ class CopyTest {
                 new CopyFetch(
                         THERE,
                         11,
-                        new IncomingStore(folder),
+                        new IncomingStore(directory),
                         (to, message) -> toServer.add(message),
                         clock());
     }
@@ -85,58 +85,58 @@ class CopyTest {
     }
 
     @Test
-    void everythingArrivesAndTheSnapshotGoes() throws IOException {
+    void copiesAllFilesAndDeletesSnapshot() throws IOException {
         run(0);
-        assertWhole();
-        assertTrue(underWayMost <= CopyFetch.WINDOW_PIECES, underWayMost + " under way");
+        assertComplete();
+        assertTrue(inFlightMax <= CopyFetch.WINDOW_CHUNKS, inFlightMax + " in flight");
         assertEquals(1, snapshots);
     }
 
     @Test
-    void whatIsLostOrDamagedIsAskedForAgain() throws IOException {
+    void retriesLostOrCorruptMessages() throws IOException {
         run(40);
-        assertWhole();
+        assertComplete();
         assertEquals(1, snapshots);
     }
 
     @Test
-    void failsWhenTheOtherIsGoneInTheMiddle() {
+    void failsWhenServerStopsResponding() {
         server.receive(HERE, decode(toServer.remove()));
         fetch.receive(THERE, decode(toFetch.remove()));
-        passUntil(CopyFetch.SILENCE_MAX_NS);
+        advanceTime(CopyFetch.RESPONSE_TIMEOUT_NS);
         assertEquals(State.FAILED, fetch.state());
         assertEquals("the request timed out", fetch.failure());
     }
 
     @Test
-    void failsWhenTheConnectionIsGoneBeforeTheOffer() {
+    void failsWhenDisconnectedBeforeFileList() {
         fetch.disconnected(THIRD);
-        assertEquals(State.UNDER_WAY, fetch.state());
+        assertEquals(State.IN_PROGRESS, fetch.state());
         fetch.disconnected(THERE);
         assertEquals(State.FAILED, fetch.state());
     }
 
     @Test
-    void saysWhenThereIsNoRoom() {
-        fetch.receive(THERE, new Offer(11, List.of(new StoreFile("a", Long.MAX_VALUE))));
+    void reportsInsufficientDiskSpace() {
+        fetch.receive(THERE, new FileList(11, List.of(new StoreFile("a", Long.MAX_VALUE))));
         assertEquals(State.FAILED, fetch.state());
         assertTrue(fetch.failure().contains("free some disk space"), fetch.failure());
     }
 
     @Test
-    void aSnapshotThatNobodyReadsGoes() {
-        server.receive(HERE, new Ask(11));
+    void deletesIdleSnapshot() {
+        server.receive(HERE, new SnapshotRequest(11));
         assertTrue(Files.exists(outgoing));
-        environment.advanceMs(CopyServer.SILENCE_MAX_NS / 1_000_000 + 1);
+        environment.advanceMs(CopyServer.IDLE_TIMEOUT_NS / 1_000_000 + 1);
         server.tick();
         assertFalse(Files.exists(outgoing));
         toFetch.clear();
-        server.receive(HERE, new Read(11, 0, 0));
+        server.receive(HERE, new ChunkRequest(11, 0, 0));
         assertTrue(decode(toFetch.remove()) instanceof Refusal);
     }
 
     @Test
-    void aSnapshotOfAnEarlierLifeGoes() throws IOException {
+    void deletesLeftoverSnapshotOnStart() throws IOException {
         Files.createDirectories(outgoing.resolve("1"));
         Files.writeString(outgoing.resolve("1").resolve("state"), "old");
         CopyServer next = new CopyServer(this::snapshot, outgoing, (to, message) -> true, clock());
@@ -145,14 +145,14 @@ class CopyTest {
     }
 
     @Test
-    void givesOneCopyAtATime() {
-        server.receive(HERE, new Ask(11));
+    void servesOneSnapshotAtATime() {
+        server.receive(HERE, new SnapshotRequest(11));
         toFetch.clear();
-        server.receive(THIRD, new Ask(12));
+        server.receive(THIRD, new SnapshotRequest(12));
         assertTrue(decode(toFetch.remove()) instanceof Refusal);
         assertEquals(1, snapshots);
-        // Who asks anew has no use for the one before.
-        server.receive(HERE, new Ask(13));
+        // A new request from the same node replaces its previous snapshot.
+        server.receive(HERE, new SnapshotRequest(13));
         assertEquals(2, snapshots);
         server.receive(HERE, new CopyMessage.Done(11));
         assertTrue(Files.exists(outgoing));
@@ -161,19 +161,19 @@ class CopyTest {
     }
 
     @Test
-    void readsNothingBeyondTheFiles() {
-        server.receive(HERE, new Ask(11));
+    void ignoresOutOfRangeChunkRequests() {
+        server.receive(HERE, new SnapshotRequest(11));
         toFetch.clear();
-        server.receive(HERE, new Read(11, 0, large.length));
-        server.receive(HERE, new Read(11, 0, -1));
-        server.receive(HERE, new Read(11, -1, 0));
-        server.receive(HERE, new Read(11, 3, 0));
+        server.receive(HERE, new ChunkRequest(11, 0, large.length));
+        server.receive(HERE, new ChunkRequest(11, 0, -1));
+        server.receive(HERE, new ChunkRequest(11, -1, 0));
+        server.receive(HERE, new ChunkRequest(11, 3, 0));
         assertTrue(toFetch.isEmpty());
     }
 
     @Test
-    void aDamagedMessageIsNone() {
-        ByteBuffer bytes = new Piece(5, 2, 7, ByteBuffer.wrap(small)).encode();
+    void rejectsCorruptMessage() {
+        ByteBuffer bytes = new Chunk(5, 2, 7, ByteBuffer.wrap(small)).encode();
         for (int i = 0; i < bytes.limit(); i++) {
             ByteBuffer damaged = ByteBuffer.allocate(bytes.limit()).put(bytes.duplicate()).flip();
             damaged.put(i, (byte) (damaged.get(i) ^ 4));
@@ -186,31 +186,31 @@ class CopyTest {
     }
 
     @Test
-    void messagesComeAsTheyWent() {
+    void messagesSurviveRoundTrip() {
         List<CopyMessage> messages =
                 List.of(
-                        new Ask(1),
-                        new Offer(2, List.of(new StoreFile("a/b", 9), new StoreFile("c", 0))),
+                        new SnapshotRequest(1),
+                        new FileList(2, List.of(new StoreFile("a/b", 9), new StoreFile("c", 0))),
                         new Refusal(3, "no"),
-                        new Read(4, 1, 1L << 40),
-                        new Piece(5, 2, 7, ByteBuffer.wrap(small)),
+                        new ChunkRequest(4, 1, 1L << 40),
+                        new Chunk(5, 2, 7, ByteBuffer.wrap(small)),
                         new CopyMessage.Done(6));
         for (CopyMessage message : messages) {
             assertEquals(message, decode(message.encode()));
         }
     }
 
-    /** Carries messages until there is an end, a part of them not. */
+    /** Delivers messages until the download ends, dropping the given percentage. */
     private void run(int lossPercent) {
-        for (int i = 0; i < STEPS_MAX && fetch.state() == State.UNDER_WAY; i++) {
-            underWayMost = Math.max(underWayMost, toFetch.size());
-            ByteBuffer request = carried(toServer.poll(), lossPercent);
+        for (int i = 0; i < STEPS_MAX && fetch.state() == State.IN_PROGRESS; i++) {
+            inFlightMax = Math.max(inFlightMax, toFetch.size());
+            ByteBuffer request = transmit(toServer.poll(), lossPercent);
             if (request != null) {
                 server.receive(HERE, CopyMessage.decode(request));
             }
-            ByteBuffer answer = carried(toFetch.poll(), lossPercent);
-            if (answer != null) {
-                fetch.receive(THERE, CopyMessage.decode(answer));
+            ByteBuffer response = transmit(toFetch.poll(), lossPercent);
+            if (response != null) {
+                fetch.receive(THERE, CopyMessage.decode(response));
             }
             environment.advanceMs(STEP_MS);
             fetch.tick();
@@ -219,7 +219,7 @@ class CopyTest {
         toServer.forEach(request -> server.receive(HERE, decode(request)));
     }
 
-    private @Nullable ByteBuffer carried(@Nullable ByteBuffer message, int lossPercent) {
+    private @Nullable ByteBuffer transmit(@Nullable ByteBuffer message, int lossPercent) {
         if (message == null || random.nextInt(100) >= lossPercent) {
             return message;
         }
@@ -228,9 +228,9 @@ class CopyTest {
         return null;
     }
 
-    private void passUntil(long ns) {
+    private void advanceTime(long ns) {
         for (long ms = 0; ms <= ns / 1_000_000; ms += STEP_MS) {
-            assertEquals(State.UNDER_WAY, fetch.state());
+            assertEquals(State.IN_PROGRESS, fetch.state());
             environment.advanceMs(STEP_MS);
             fetch.tick();
         }
@@ -240,9 +240,9 @@ class CopyTest {
         return CopyMessage.decode(bytes);
     }
 
-    private void assertWhole() throws IOException {
-        assertEquals(State.WHOLE, fetch.state(), fetch.failure());
-        Path data = folder.resolve("incoming").resolve("data");
+    private void assertComplete() throws IOException {
+        assertEquals(State.COMPLETE, fetch.state(), fetch.failure());
+        Path data = directory.resolve("incoming").resolve("data");
         assertArrayEquals(large, Files.readAllBytes(data.resolve("segments").resolve("1")));
         assertArrayEquals(small, Files.readAllBytes(data.resolve("state")));
         assertTrue(Files.exists(data.resolve("snapshot")));

@@ -21,7 +21,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** One store takes the place of another, whatever step is the last before a crash. */
+/**
+ * Tests that a copy replaces the store correctly, regardless of the step at which a crash occurs.
+ */
 class IncomingStoreTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final Map<String, String> OLD =
@@ -55,30 +57,30 @@ class IncomingStoreTest {
     }
 
     @Test
-    void whatIsNotAcceptedGoesAtTheNextStart() throws IOException {
-        Path folder = folderWithCopy("a");
-        new IncomingStore(folder).settle(GROUP, _ -> false);
-        assertEquals(new TreeMap<>(OLD), content(folder));
+    void deletesUnacceptedCopyOnNextStart() throws IOException {
+        Path directory = createStoreWithCopy("a");
+        new IncomingStore(directory).install(GROUP, _ -> false);
+        assertEquals(new TreeMap<>(OLD), content(directory));
     }
 
     @Test
-    void aCrashAtAnyStepLeavesWhatTheNextStartEnds() throws IOException {
+    void nextStartCompletesInstallAfterCrashAtAnyStep() throws IOException {
         int step = 0;
         boolean hasCrashed = true;
         while (hasCrashed) {
-            Path folder = folderWithCopy("step-" + step);
-            new IncomingStore(folder).accept(false);
-            hasCrashed = settleUntil(folder, step);
+            Path directory = createStoreWithCopy("step-" + step);
+            new IncomingStore(directory).accept(false);
+            hasCrashed = installWithCrash(directory, step);
             if (hasCrashed) {
-                settleUntil(folder, step / 2);
-                new IncomingStore(folder).settle(GROUP, _ -> false);
+                installWithCrash(directory, step / 2);
+                new IncomingStore(directory).install(GROUP, _ -> false);
             }
-            assertEquals(new TreeMap<>(NEW), content(folder), "after step " + step);
-            Map<String, String> retained = content(folder.resolveSibling("g.rebuilt-1"));
+            assertEquals(new TreeMap<>(NEW), content(directory), "after step " + step);
+            Map<String, String> retained = content(directory.resolveSibling("g.rebuilt-1"));
             retained.remove("retained");
             retained.put("quarantine/1.tail", "tail");
             assertEquals(new TreeMap<>(OLD), retained, "after step " + step);
-            assertEquals(1, RetainedStores.beside(folder).list().size());
+            assertEquals(1, RetainedStores.beside(directory).list().size());
             step++;
         }
         assertTrue(step > OLD.size(), step + " steps");
@@ -86,48 +88,51 @@ class IncomingStoreTest {
 
     @Test
     void deletesAnOldStoreThatIsRedundant() throws IOException {
-        Path folder = folderWithCopy("redundant");
-        new IncomingStore(folder).accept(false);
-        new IncomingStore(folder).settle(GROUP, old -> Files.exists(old.resolve("journal/1")));
-        assertEquals(new TreeMap<>(NEW), content(folder));
-        assertEquals(List.of(), RetainedStores.beside(folder).list());
+        Path directory = createStoreWithCopy("redundant");
+        new IncomingStore(directory).accept(false);
+        new IncomingStore(directory).install(GROUP, old -> Files.exists(old.resolve("journal/1")));
+        assertEquals(new TreeMap<>(NEW), content(directory));
+        assertEquals(List.of(), RetainedStores.beside(directory).list());
     }
 
     @Test
     void retainsADamagedStoreWithoutOpeningIt() throws IOException {
-        Path folder = folderWithCopy("damaged");
-        new IncomingStore(folder).accept(true);
-        new IncomingStore(folder).settle(GROUP, IncomingStoreTest::crash);
-        assertEquals("g.damaged-1", RetainedStores.beside(folder).list().getFirst().id());
+        Path directory = createStoreWithCopy("damaged");
+        new IncomingStore(directory).accept(true);
+        new IncomingStore(directory).install(GROUP, IncomingStoreTest::crash);
+        assertEquals("g.damaged-1", RetainedStores.beside(directory).list().getFirst().id());
     }
 
     @Test
     void doesNotRepeatAComparisonThatCrashed() throws IOException {
-        Path folder = folderWithCopy("abort");
-        IncomingStore incoming = new IncomingStore(folder);
+        Path directory = createStoreWithCopy("abort");
+        IncomingStore incoming = new IncomingStore(directory);
         incoming.accept(false);
-        assertThrows(Crash.class, () -> incoming.settle(GROUP, IncomingStoreTest::crash));
-        incoming.settle(GROUP, IncomingStoreTest::crash);
-        assertEquals("g.rebuilt-1", RetainedStores.beside(folder).list().getFirst().id());
+        assertThrows(Crash.class, () -> incoming.install(GROUP, IncomingStoreTest::crash));
+        incoming.install(GROUP, IncomingStoreTest::crash);
+        assertEquals("g.rebuilt-1", RetainedStores.beside(directory).list().getFirst().id());
     }
 
     private static boolean crash(Path old) {
         throw new Crash();
     }
 
-    /** Whether it was stopped before a change of that number. */
-    private static boolean settleUntil(Path folder, int steps) {
+    /**
+     * Installs the copy with a simulated crash after the given number of changes, and returns
+     * whether the crash occurred.
+     */
+    private static boolean installWithCrash(Path directory, int steps) {
         int[] left = {steps};
         IncomingStore incoming =
                 new IncomingStore(
-                        folder,
+                        directory,
                         () -> {
                             if (left[0]-- == 0) {
                                 throw new Crash();
                             }
                         });
         try {
-            incoming.settle(GROUP, _ -> false);
+            incoming.install(GROUP, _ -> false);
             return false;
         } catch (Crash crash) {
             return true;
@@ -135,65 +140,65 @@ class IncomingStoreTest {
     }
 
     @Test
-    void takesNothingForWhichThereIsNoRoom() throws IOException {
-        Path folder = folder("full");
+    void rejectsCopyThatDoesNotFitOnDisk() throws IOException {
+        Path directory = createStore("full");
         IOException refused =
                 assertThrows(
                         IOException.class,
                         () ->
-                                new IncomingStore(folder)
+                                new IncomingStore(directory)
                                         .begin(List.of(new StoreFile("a", Long.MAX_VALUE))));
         assertTrue(refused.toString().contains("free some disk space"), refused.toString());
     }
 
     @Test
-    void writesNowhereElse() throws IOException {
-        Path folder = folder("outside");
+    void rejectsPathsOutsideTheCopy() throws IOException {
+        Path directory = createStore("outside");
         for (String path : List.of("../../state/data.mdb", "/tmp/x", "", "a/../../whole")) {
             assertThrows(
                     IOException.class,
-                    () -> new IncomingStore(folder).begin(List.of(new StoreFile(path, 1))),
+                    () -> new IncomingStore(directory).begin(List.of(new StoreFile(path, 1))),
                     path);
         }
-        new IncomingStore(folder).settle(GROUP, _ -> false);
-        assertEquals(new TreeMap<>(OLD), content(folder));
+        new IncomingStore(directory).install(GROUP, _ -> false);
+        assertEquals(new TreeMap<>(OLD), content(directory));
     }
 
     @Test
-    void isNotDurableWhenAFileIsShort() throws IOException {
-        IncomingStore incoming = new IncomingStore(folder("short"));
+    void fsyncFailsWhenFileIsIncomplete() throws IOException {
+        IncomingStore incoming = new IncomingStore(createStore("short"));
         incoming.begin(FILES);
-        assertThrows(IOException.class, () -> incoming.force(FILES));
+        assertThrows(IOException.class, () -> incoming.fsync(FILES));
     }
 
-    private Path folder(String name) throws IOException {
-        Path folder = root.resolve(name).resolve("g");
+    private Path createStore(String name) throws IOException {
+        Path directory = root.resolve(name).resolve("g");
         for (Map.Entry<String, String> file : OLD.entrySet()) {
-            Path path = folder.resolve(file.getKey());
+            Path path = directory.resolve(file.getKey());
             Files.createDirectories(path.getParent());
             Files.writeString(path, file.getValue());
         }
-        return folder;
+        return directory;
     }
 
-    private Path folderWithCopy(String name) throws IOException {
-        Path folder = folder(name);
-        IncomingStore incoming = new IncomingStore(folder);
+    private Path createStoreWithCopy(String name) throws IOException {
+        Path directory = createStore(name);
+        IncomingStore incoming = new IncomingStore(directory);
         incoming.begin(FILES);
         for (StoreFile file : FILES) {
             String text = Objects.requireNonNull(NEW.get(file.path()));
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             incoming.write(file, 0, ByteBuffer.wrap(bytes));
         }
-        incoming.force(FILES);
-        return folder;
+        incoming.fsync(FILES);
+        return directory;
     }
 
-    private static Map<String, String> content(Path folder) throws IOException {
+    private static Map<String, String> content(Path directory) throws IOException {
         Map<String, String> content = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder).filter(Files::isRegularFile)) {
+        try (Stream<Path> files = Files.walk(directory).filter(Files::isRegularFile)) {
             for (Path file : (Iterable<Path>) files::iterator) {
-                content.put(folder.relativize(file).toString(), Files.readString(file));
+                content.put(directory.relativize(file).toString(), Files.readString(file));
             }
         }
         return content;

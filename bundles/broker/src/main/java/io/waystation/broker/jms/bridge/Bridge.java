@@ -54,7 +54,9 @@ final class Bridge {
         return subscription.spec().key().name();
     }
 
-    /** Leaves out what the topic holds already. */
+    /**
+     * Sets the import offsets to the end of each queue, so that existing messages are not imported.
+     */
     void skipExisting() {
         queues().forEach(queue -> saveOffset(queue, view.queue(queue).nextOffset()));
     }
@@ -80,9 +82,9 @@ final class Bridge {
     }
 
     /**
-     * Imports a slice and returns whether there was anything.
+     * Imports a bounded batch of messages and returns whether it made progress.
      *
-     * @param publish returns false while the destination is full
+     * @param publish stores a message; returns false while the destination is full
      */
     boolean importSlice(Predicate<JmsFields> publish, WorkBudget budget) {
         boolean hasProgressed = false;
@@ -107,7 +109,7 @@ final class Bridge {
         return hasProgressed;
     }
 
-    /** Exports a slice and returns whether there was anything. */
+    /** Exports a bounded batch of messages and returns whether any were available. */
     boolean exportSlice(WorkBudget budget) {
         if (subscription.counters().depth() == subscription.counters().scheduled()) {
             return false;

@@ -37,7 +37,7 @@ public final class Bridges {
      * Loads the links.
      *
      * @param publish stores an imported message; returns false while its destination is full
-     * @param isInOtherGroup whether another broker group has a topic
+     * @param isInOtherGroup tests whether a topic exists in another broker group
      */
     public Bridges(
             QueueStore store,
@@ -114,7 +114,10 @@ public final class Bridges {
         }
     }
 
-    /** Moves a slice of messages in both directions and returns whether there were any. */
+    /**
+     * Transfers a bounded batch of messages in both directions and returns whether it made
+     * progress.
+     */
     public boolean pump() {
         WorkBudget budget = new WorkBudget();
         boolean hasProgressed = false;

@@ -34,7 +34,10 @@ final class MessageMapping {
     /** The largest body that RocketMQ clients exchange. */
     static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** Leaves room for what the broker adds when a message is retried. */
+    /**
+     * The size limit of exported properties. It leaves room for the properties that the broker adds
+     * on a retry.
+     */
     private static final int PROPERTIES_BYTES_MAX = 30_000;
 
     private static final int ZLIB = 0x300;
@@ -45,12 +48,17 @@ final class MessageMapping {
 
     private MessageMapping() {}
 
-    /** Returns whether the bridge wrote a message. A client's message has the port it came from. */
+    /**
+     * Returns whether the bridge exported the message. Messages from clients always have a non-zero
+     * source port.
+     */
     static boolean isExported(StoredMessage message) {
         return message.bornHost().port() == 0 && message.property(BODY_TYPE) != null;
     }
 
-    /** Returns an envelope with the whole body, however large. */
+    /**
+     * Converts a message to a JMS envelope that contains the complete body, regardless of its size.
+     */
     static JmsFields toJms(StoredMessage message, JmsAddress destination) {
         Map<String, String> source = MessageProperties.toMap(message.propertiesBytes());
         String replyTo = Objects.requireNonNullElse(source.get("JMSReplyTo"), "");
@@ -165,7 +173,7 @@ final class MessageMapping {
                 && !name.equals(PropertyName.KEYS);
     }
 
-    /** Returns null if the body is compressed and cannot be inflated within the size limit. */
+    /** Returns the uncompressed body, or null if it cannot be inflated within the size limit. */
     private static byte @Nullable [] plainBody(StoredMessage message) {
         if ((message.sysFlag() & SysFlag.COMPRESSED) == 0) {
             return bytes(message.body());

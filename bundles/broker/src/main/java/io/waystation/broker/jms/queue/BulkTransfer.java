@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * One slice of a purge, move or retry. It covers the scheduled and available messages that arrived
- * before the first slice. The caller carries the progress, so the broker keeps none.
+ * One bounded step of a purge, move or retry. The operation covers the scheduled and available
+ * messages that arrived before its first step. The client passes the progress back in a
+ * continuation token, so the broker keeps no state.
  */
 public final class BulkTransfer {
     private static final int SLICE_ROWS = 1024;
@@ -65,7 +66,10 @@ public final class BulkTransfer {
         return run((subscription, message) -> move(subscription, message, target));
     }
 
-    /** Returns messages to their origin. Those whose origin is gone stay. */
+    /**
+     * Moves messages back to the subscription they came from. A message stays if that subscription
+     * has been deleted.
+     */
     public JmsFields retry() {
         return run(
                 (subscription, message) -> {
@@ -120,7 +124,10 @@ public final class BulkTransfer {
                         new long[] {arrivedBefore, subscriptionId, tableIndex, dueMs, order});
     }
 
-    /** Returns whether the current table is finished. */
+    /**
+     * Applies the action to the next batch of rows, and returns whether the end of the current
+     * table was reached.
+     */
     private boolean visitSlice(
             Subscription subscription, BiConsumer<Subscription, QueuedMessage> action) {
         WorkBudget budget = new WorkBudget();

@@ -125,12 +125,12 @@ public final class Catalog {
         return List.copyOf(byOwner.getOrDefault(connection, Set.of()));
     }
 
-    /** Returns the destinations from an id on, in the order of their creation. */
+    /** Returns the destinations whose id is at least {@code id}, in creation order. */
     public Collection<Destination> destinationsFrom(long id) {
         return destinations.tailMap(id).values();
     }
 
-    /** Returns the subscriptions from an id on, in the order of their creation. */
+    /** Returns the subscriptions whose id is at least {@code id}, in creation order. */
     public Collection<Subscription> subscriptionsFrom(long id) {
         return subscriptions.tailMap(id).values();
     }

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The first available messages of a subscription that match one selector, shared by all consumers
- * with that selector. Invariant: every available match before the frontier is in the window.
+ * A window of the first available messages of a subscription that match one selector, shared by all
+ * consumers with that selector. Invariant: every available matching message before {@code
+ * frontier}, the scan position, is in the window.
  */
 public final class Cursor {
     static final long END = Long.MAX_VALUE;
@@ -41,7 +42,10 @@ public final class Cursor {
         return null;
     }
 
-    /** Passes over a message that cannot be read. It stays stored. */
+    /**
+     * Removes a message from the window, for example because it is unreadable. The message stays in
+     * the store.
+     */
     public void skip(QueuedMessage message) {
         window.remove(message.order());
     }

@@ -60,9 +60,9 @@ public final class Cursors {
     }
 
     /**
-     * Scans a slice of the stored messages into the window.
+     * Scans the next batch of stored messages and adds the matching ones to the window.
      *
-     * @return false if there is nothing to scan or the window is mostly full
+     * @return false if there is nothing to scan or the window is more than half full
      */
     public boolean advance(Cursor cursor, WorkBudget budget) {
         if (cursor.frontier == Cursor.END || cursor.window.size() > windowSize / 2) {

@@ -52,7 +52,10 @@ public final class Destination {
         return owner;
     }
 
-    /** Returns the quota that its messages count against; unlimited unless it is temporary. */
+    /**
+     * Returns the quota that this destination's messages count against. It is unlimited unless the
+     * destination is temporary.
+     */
     public UserQuota quota() {
         return quota;
     }

@@ -3,7 +3,7 @@ package io.waystation.broker.jms.queue;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 
-/** The counts that bound the master's memory. */
+/** Limits on the number of JMS objects, which bound the master's memory use. */
 public enum Limit {
     DESTINATIONS(50_000, "destinations"),
     SUBSCRIPTIONS(100_000, "queues and subscriptions"),
@@ -28,9 +28,9 @@ public enum Limit {
     }
 
     /**
-     * Checks a count that a request would lead to.
+     * Checks the count that would result from a request.
      *
-     * @throws io.waystation.wire.WireException if it exceeds the limit
+     * @throws io.waystation.wire.WireException if the count exceeds the limit
      */
     public void check(long count) {
         if (count > max) {

@@ -6,7 +6,10 @@ import io.waystation.spi.env.NodeClock;
 
 import java.util.function.BooleanSupplier;
 
-/** The parts that together hold the messages of one mastership. */
+/**
+ * The components that store JMS messages. They are loaded together each time this replica becomes
+ * master.
+ */
 public record QueueStore(
         Rows rows,
         Payloads payloads,

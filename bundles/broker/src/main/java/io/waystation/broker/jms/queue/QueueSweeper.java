@@ -9,11 +9,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Releases due messages and removes expired ones and those of deleted subscriptions, in slices. */
+/**
+ * Makes scheduled messages available when they are due, and removes expired messages and the
+ * messages of deleted subscriptions. Works in bounded batches.
+ */
 public final class QueueSweeper {
     private static final int SLICE_ROWS = 1024;
 
-    /** Dispatch checks expiration itself, so the sweep can wait and batch. */
+    /**
+     * The minimum interval between expiry sweeps. The dispatcher also checks expiration, so removal
+     * can be delayed and batched.
+     */
     private static final long EXPIRY_INTERVAL_MS = 1_000;
 
     private final Rows rows;
@@ -35,7 +41,7 @@ public final class QueueSweeper {
         }
     }
 
-    /** Does one slice of work and returns whether more may be due. */
+    /** Does one bounded batch of work and returns whether more may be due. */
     public boolean sweep(long nowMs) {
         queues.timed.removeIf(subscription -> nextTimeMs(subscription) == Long.MAX_VALUE);
         List<Subscription> due =
@@ -45,7 +51,8 @@ public final class QueueSweeper {
         WorkBudget budget = new WorkBudget();
         for (int i = 0; i < due.size() && !budget.isSpent(); i++) {
             Subscription subscription = due.get(i);
-            // Re-adding moves it to the end, so that a busy subscription starves no other.
+            // Move the subscription to the end of the set, so that a busy one cannot starve the
+            // others.
             queues.timed.remove(subscription);
             if (catalog.subscription(subscription.id()) != null) {
                 queues.timed.add(subscription);
@@ -102,7 +109,7 @@ public final class QueueSweeper {
                 nextMs <= nowMs ? nextMs : Math.max(nextMs, nowMs + EXPIRY_INTERVAL_MS);
     }
 
-    /** Visits a slice of due rows and returns the earliest time at which another may be due. */
+    /** Visits a batch of due rows and returns the earliest time at which another row may be due. */
     private long forEachDue(byte[] prefix, long nowMs, Consumer<Row> visitor) {
         List<Row> slice = rows.first(prefix, SLICE_ROWS);
         for (Row row : slice) {

@@ -28,7 +28,10 @@ public record QueuedMessage(
     private static final int PRIORITY_SHIFT = 59;
     private static final long ARRIVAL_MASK = (1L << PRIORITY_SHIFT) - 1;
 
-    /** Returns the order of a message that has not arrived in a subscription yet. */
+    /**
+     * Returns the sort key for a priority. The arrival sequence is added when the message is
+     * enqueued.
+     */
     public static long orderOf(int priority) {
         return (long) (PRIORITY_MAX - priority) << PRIORITY_SHIFT;
     }
@@ -89,7 +92,7 @@ public record QueuedMessage(
                 origin);
     }
 
-    /** Returns this message as it starts over in another queue, where it does not expire. */
+    /** Returns a copy for another queue, with no expiration and a failure count of zero. */
     QueuedMessage moved(long source) {
         return new QueuedMessage(order, payload, bytes, 0, 0, group, source);
     }

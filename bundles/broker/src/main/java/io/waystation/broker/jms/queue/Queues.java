@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Moves messages through a subscription. A message is <em>scheduled</em>, <em>available</em> or
- * <em>taken</em>; whoever takes one must store it elsewhere, put it back or remove it before the
- * next flush. Each message holds one reference to its payload.
+ * Implements the state transitions of messages in a subscription. A message is <em>scheduled</em>,
+ * <em>available</em> or <em>taken</em>. A caller that takes a message must store it elsewhere, put
+ * it back or remove it before the next flush. Each message holds one reference to its payload.
  */
 public final class Queues {
     private final Rows rows;
@@ -70,7 +70,10 @@ public final class Queues {
         markReady(subscription);
     }
 
-    /** Takes an available message. */
+    /**
+     * Removes a message from the available set. The caller must store, return or remove it before
+     * the next flush.
+     */
     public void take(Subscription subscription, QueuedMessage message) {
         rows.delete(Table.AVAILABLE.key(subscription.id(), message.order()));
         if (message.expiresAtMs() != 0) {
@@ -79,7 +82,7 @@ public final class Queues {
         subscription.cursors.values().forEach(cursor -> cursor.skip(message));
     }
 
-    /** Removes a taken message for good. */
+    /** Permanently deletes a message obtained with {@link #take}. */
     public void remove(Subscription subscription, QueuedMessage message) {
         uncount(subscription, message);
         payloads.release(message.payload());
@@ -128,7 +131,7 @@ public final class Queues {
                 0);
     }
 
-    /** Notes that a subscription may have something to deliver. */
+    /** Marks a subscription as possibly having messages to deliver. */
     public void markReady(Subscription subscription) {
         if (subscription.consumers > 0) {
             ready.add(subscription);
@@ -150,7 +153,10 @@ public final class Queues {
         enqueue(target, message.moved(source.id()), dueMs);
     }
 
-    /** Takes the message in a {@link Table#SCHEDULED} row. */
+    /**
+     * Removes a {@link Table#SCHEDULED} row, which hands its message to the caller as {@link #take}
+     * does.
+     */
     void takeScheduled(Subscription subscription, byte[] key) {
         rows.delete(key);
         subscription.counters.scheduled--;

@@ -13,10 +13,10 @@ public final class Subscription {
     final Counters counters = new Counters();
     final Map<Selector, Cursor> cursors = new LinkedHashMap<>();
 
-    /** No scheduled message is due before this time. */
+    /** A lower bound for the due time of the scheduled messages. */
     long nextDueMs = Long.MAX_VALUE;
 
-    /** When to look for expired messages next. */
+    /** The time of the next check for expired messages. */
     long nextExpiryMs = Long.MAX_VALUE;
 
     int consumers;
@@ -59,7 +59,10 @@ public final class Subscription {
         delivering += messages;
     }
 
-    /** Reserves quota for uncommitted sends, so that a commit cannot fail; negative to free it. */
+    /**
+     * Reserves quota for uncommitted sends, so that their commit cannot fail. Negative arguments
+     * release the reservation.
+     */
     public void reserve(long messages, long bytes) {
         reservedMessages += messages;
         reservedBytes += bytes;

@@ -6,9 +6,9 @@ import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.wire.jms.JmsFields;
 
 /**
- * What a subscription was created with.
+ * The immutable parameters of a subscription.
  *
- * @param owner the connection of an unshared non-durable subscription
+ * @param owner the connection that owns an unshared non-durable subscription
  */
 public record SubscriptionSpec(
         Key key, boolean isShared, boolean isNoLocal, Selector selector, long owner) {
@@ -28,7 +28,8 @@ public record SubscriptionSpec(
     public record Key(boolean isDurable, String clientId, String name) {}
 
     /**
-     * Returns the subscription that collects, for a RocketMQ topic, all that did not come from it.
+     * Returns the spec of the internal subscription that collects messages for export to a RocketMQ
+     * topic. It excludes messages imported from that topic.
      */
     public static SubscriptionSpec bridge(String topic) {
         return new SubscriptionSpec(

@@ -3,8 +3,8 @@ package io.waystation.broker.jms.queue;
 import io.waystation.wire.jms.JmsError;
 
 /**
- * Bounds what a client user can store without any permission: the messages in its temporary
- * destinations, and its unfinished large messages.
+ * Limits the data that a client user can store without holding any permission: the messages in its
+ * temporary destinations, and its partly uploaded large messages.
  */
 public final class UserQuota {
     private static final long BYTES_MAX = 1L << 30;
@@ -13,7 +13,9 @@ public final class UserQuota {
     private long bytes;
 
     /**
-     * @param user empty while access control is off, which lifts the limit
+     * Creates an unused quota.
+     *
+     * @param user the client user; empty while access control is disabled, which removes the limit
      */
     public UserQuota(String user) {
         this.user = user;
@@ -24,7 +26,7 @@ public final class UserQuota {
         bytes += delta;
     }
 
-    /** Checks that more bytes fit. */
+    /** Throws if the given number of additional bytes would exceed the quota. */
     public void requireRoom(long more) {
         if (!user.isEmpty() && bytes + more > BYTES_MAX) {
             throw JmsError.FULL.exception(

@@ -7,7 +7,7 @@ public final class WorkBudget {
 
     private long remaining = BYTES;
 
-    /** Accounts for one message, of which so many bytes were read. */
+    /** Charges the budget for one message: a fixed cost plus the given number of bytes. */
     public void spend(int bytes) {
         remaining -= BYTES_PER_MESSAGE + (long) bytes;
     }

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
 
 /**
- * A {@code LIKE} condition. The library's own translation backtracks exponentially in the number of
- * {@code %} wildcards, which would stall the group; this one never revisits a matched segment.
+ * A {@code LIKE} condition. The selector library's own regular expression backtracks exponentially
+ * in the number of {@code %} wildcards, which would stall the group's thread. This implementation
+ * never revisits a matched segment.
  */
 record LikeCondition(String identifier, Pattern pattern) {
     static final int NO_ESCAPE = -1;
@@ -33,7 +34,10 @@ record LikeCondition(String identifier, Pattern pattern) {
         return new LikeCondition(identifier, Pattern.compile(regex + "\\z)", Pattern.DOTALL));
     }
 
-    /** Returns null, meaning unknown, for a missing value. */
+    /**
+     * Returns whether the value matches the pattern, or null (SQL's unknown) if the value is
+     * missing.
+     */
     @Nullable Boolean evaluate(@Nullable Object value) {
         if (value == null) {
             return null;

@@ -113,7 +113,8 @@ public final class Selector {
         private @Nullable Object property(String name) {
             var properties = envelope.find(JmsField.PROPERTIES);
             Object value = properties == null ? null : properties.get(name);
-            // The library promotes these two only on the left side of a comparison.
+            // The selector library promotes bytes and shorts only on the left side of a comparison,
+            // so convert them here.
             return value instanceof Byte || value instanceof Short
                     ? Integer.valueOf(((Number) value).intValue())
                     : value;

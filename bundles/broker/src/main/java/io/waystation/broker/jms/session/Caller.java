@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The sender of a request.
  *
- * @param rights of the authenticated client user; null while access control is off
+ * @param rights the rights of the authenticated client user; null while access control is disabled
  */
 public record Caller(@Nullable ClientRights rights) {
     public static final Caller UNRESTRICTED = new Caller(null);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A JMS connection, which outlives its sockets and its master. */
+/** The broker's state of a JMS connection. It survives reconnects and master failovers. */
 public final class ClientConnection {
     final long number;
     final String id;
@@ -19,7 +19,10 @@ public final class ClientConnection {
     long attempt;
     String clientId = "";
 
-    /** When the connection began to lose its resources; 0 while it has them. */
+    /**
+     * The time at which the broker began to release this connection's resources; 0 while the
+     * connection is active.
+     */
     long lostAtMs;
 
     long lastSequence;
@@ -28,7 +31,10 @@ public final class ClientConnection {
     final Map<Long, Work> transactions = new LinkedHashMap<>();
     final Map<Long, Uploads.Upload> uploads = new LinkedHashMap<>();
 
-    /** The last socket on this master; null if the client has not reconnected yet. */
+    /**
+     * The client's latest socket to this master; null if the client has not reconnected since the
+     * failover.
+     */
     @Nullable ClientLink link;
 
     long deadlineNs;

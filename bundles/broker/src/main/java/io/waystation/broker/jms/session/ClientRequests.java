@@ -37,9 +37,9 @@ public final class ClientRequests {
     private final Connections connections;
 
     /**
-     * Loads the connections and what they hold. Call {@link #expire} before the first request.
+     * Loads the connections and their resources. Call {@link #expire} before the first request.
      *
-     * @param resourceManager the name by which XA tells brokers apart
+     * @param resourceManager the name that identifies this broker as an XA resource manager
      * @param wakeUp requests another call of {@link Dispatcher#dispatch}
      */
     public ClientRequests(QueueStore store, String resourceManager, Runnable wakeUp) {
@@ -93,7 +93,7 @@ public final class ClientRequests {
             response.accept(connect(request));
             return;
         }
-        ClientConnection connection = connections.heardFrom(request.link());
+        ClientConnection connection = connections.touch(request.link());
         if (connection == null) {
             throw JmsError.RECONNECT.exception("The socket has no JMS connection");
         }

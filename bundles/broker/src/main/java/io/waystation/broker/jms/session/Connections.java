@@ -58,8 +58,8 @@ final class Connections {
         return connection;
     }
 
-    /** Returns the connection on a socket, or null, and notes that it is alive. */
-    @Nullable ClientConnection heardFrom(ClientLink link) {
+    /** Returns the connection that uses a socket, or null, and resets its heartbeat timeout. */
+    @Nullable ClientConnection touch(ClientLink link) {
         ClientConnection connection = byLink.get(link);
         if (connection != null) {
             connection.deadlineNs = deadlineNs(JmsProtocol.HEARTBEAT_TIMEOUT_MS);
@@ -113,7 +113,7 @@ final class Connections {
                         "Client id " + clientId + " is in use by another connection");
             }
             // A restarted application need not wait for its predecessor's grace period.
-            lose(holder);
+            markLost(holder);
         }
         connection.clientId = clientId;
         byClientId.put(clientId, connection);
@@ -126,7 +126,10 @@ final class Connections {
         outcomes.forget(connection.number);
     }
 
-    /** Ends the connections that have timed out or that the previous master was ending. */
+    /**
+     * Closes the connections that have timed out, and those whose cleanup the previous master did
+     * not finish.
+     */
     void expire() {
         long nowNs = clock.monotonicNs();
         for (ClientConnection connection : List.copyOf(byId.values())) {
@@ -134,7 +137,7 @@ final class Connections {
                 connection.deadlineNs = deadlineNs(JmsProtocol.RECONNECT_GRACE_MS);
             }
             if (connection.lostAtMs != 0 || nowNs - connection.deadlineNs >= 0) {
-                lose(connection);
+                markLost(connection);
             }
         }
         if (clock.wallMs() >= nextForgetMs) {
@@ -148,7 +151,8 @@ final class Connections {
     }
 
     /**
-     * Starts a new epoch if an unclean election, restore or site failover lost answered requests.
+     * Starts a new connection epoch if an unclean election, restore or site failover has lost
+     * requests that were already acknowledged.
      */
     private void restartIfBehind(ClientConnection connection, JmsFields request) {
         rows.skipIdsTo(request.get(JmsField.LAST_DELIVERY, 0L));
@@ -156,7 +160,7 @@ final class Connections {
         long epoch = request.get(JmsField.EPOCH, 0L);
         if (confirmed > connection.lastSequence || epoch > connection.epoch) {
             if (connection.lostAtMs == 0) {
-                lose(connection);
+                markLost(connection);
             }
             connection.epoch = Math.max(connection.epoch, epoch + 1);
             outcomes.skipTo(connection, confirmed);
@@ -187,8 +191,11 @@ final class Connections {
         return new ClientConnection(rows.nextId(), id, caller.user());
     }
 
-    /** Frees a connection's resources but remembers its outcomes, in case the client returns. */
-    private void lose(ClientConnection connection) {
+    /**
+     * Releases a lost connection's resources, but keeps its request outcomes in case the client
+     * reconnects.
+     */
+    private void markLost(ClientConnection connection) {
         closeLink(connection);
         end(connection, true);
         connection.epoch++;
@@ -201,7 +208,8 @@ final class Connections {
     }
 
     private void end(ClientConnection connection, boolean isLost) {
-        // Releasing may take several log entries; this mark makes the next master finish it.
+        // The release may span several log entries. After a failover, this marker makes the next
+        // master finish it.
         connection.lostAtMs = Math.max(1, clock.wallMs());
         save(connection);
         resources.release(connection, isLost);

@@ -54,7 +54,8 @@ final class Consumers {
                 address.isQueue()
                         ? destination.queue()
                         : subscribe(caller, destination, spec(connection, request, selector));
-        // A topic's selector is applied at publication.
+        // A topic subscription applies its selector when a message is published, so only queue
+        // consumers filter here.
         Selector remaining = address.isQueue() ? selector : Selector.ALL;
         register(connection, number, subscription, remaining);
         store.rows()
@@ -110,7 +111,7 @@ final class Consumers {
         if (subscription.consumers() == 0 && !subscription.spec().key().isDurable()) {
             catalog.unsubscribe(subscription);
         }
-        // Its message groups are free for the remaining consumers.
+        // The closed consumer's message groups can now be dispatched to the remaining consumers.
         store.queues().markReady(subscription);
     }
 

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 
-/** Records which connection holds which message, and ends deliveries. */
+/**
+ * Tracks which connection holds each unacknowledged message, and acknowledges or redelivers those
+ * messages.
+ */
 final class Deliveries {
     private static final int CONNECTION_MAX = 100_000;
     private static final int TOTAL_MAX = 250_000;
@@ -28,7 +31,7 @@ final class Deliveries {
         ACKNOWLEDGED,
         /** The application has not seen the message. */
         UNSEEN,
-        /** The application may have seen it, but it was probably only prefetched. */
+        /** The application may have seen the message, but it was probably only prefetched. */
         POSSIBLY_SEEN,
         FAILED
     }
@@ -37,13 +40,19 @@ final class Deliveries {
         this.store = store;
     }
 
-    /** Returns whether memory allows another delivery. A consumer can always hold one. */
+    /**
+     * Returns whether the limits on unacknowledged messages allow another delivery. The broker-wide
+     * limit does not apply to a consumer that holds no message.
+     */
     boolean hasRoomFor(QueueConsumer consumer) {
         return consumer.connection.deliveries.size() < CONNECTION_MAX
                 && (total < TOTAL_MAX || consumer.deliveries.isEmpty());
     }
 
-    /** Returns the first message in the consumer's window that no other consumer's group claims. */
+    /**
+     * Returns the first message in the consumer's window whose message group is not bound to
+     * another consumer, or null.
+     */
     @Nullable QueuedMessage nextFor(QueueConsumer consumer) {
         return consumer.cursor.first(message -> groups.allows(consumer, message));
     }
@@ -86,7 +95,10 @@ final class Deliveries {
         }
     }
 
-    /** Takes deliveries away from a connection, skipping those that it does not hold. */
+    /**
+     * Removes deliveries from a connection and returns them. Ids that the connection does not hold
+     * are ignored.
+     */
     List<Delivery> detach(ClientConnection connection, long... ids) {
         List<Delivery> detached = new ArrayList<>(ids.length);
         for (long id : ids) {
@@ -120,7 +132,10 @@ final class Deliveries {
         }
     }
 
-    /** Returns, uncounted, those of the given deliveries that follow the last one kept. */
+    /**
+     * Requeues the held deliveries whose id is greater than {@code lastKept}, without increasing
+     * their delivery count.
+     */
     void releaseAfter(
             ClientConnection connection, NavigableMap<Long, Delivery> held, long lastKept) {
         release(
@@ -130,8 +145,9 @@ final class Deliveries {
     }
 
     /**
-     * Returns all deliveries of a connection that has ended. Only each consumer's oldest one can be
-     * dead-lettered, so that a message that crashes its consumer does not take the prefetch along.
+     * Requeues all deliveries of a closed connection. Only each consumer's oldest delivery can be
+     * dead-lettered, so that a poison message does not drag the prefetched messages into the
+     * dead-letter queue.
      */
     void releaseAll(ClientConnection connection) {
         Set<Long> consumers = new HashSet<>();
@@ -143,7 +159,7 @@ final class Deliveries {
         }
     }
 
-    /** Ends a delivery that no connection holds any more. */
+    /** Completes a detached delivery: deletes or requeues its message, depending on the outcome. */
     void end(Delivery delivery, Outcome outcome) {
         store.rows().delete(Table.DELIVERY.key(delivery.id()));
         total--;

@@ -11,7 +11,9 @@ import io.waystation.broker.jms.store.RowWriter;
  * @param subscription the id of its subscription, which may be deleted by now
  */
 record Delivery(long id, long consumer, long subscription, QueuedMessage message) {
-    /** Reads the rest of a row whose owner has been read. */
+    /**
+     * Decodes a delivery from a row. The caller must already have read the first field, the owner.
+     */
     static Delivery read(Row row) {
         return new Delivery(row.keyPart(0), row.number(), row.number(), QueuedMessage.read(row));
     }

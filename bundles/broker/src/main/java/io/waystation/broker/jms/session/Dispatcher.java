@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Assigns available messages to consumers with credit, round robin. Consumers in other zones get
- * what the rest cannot take. A delivery is pushed only after it is committed, so a new master knows
- * every message that an application may have seen.
+ * Assigns available messages round robin to consumers that have credit. Consumers in other zones
+ * receive only the messages that local consumers cannot accept. A delivery is pushed only after it
+ * is committed, so a new master has a record of every message that an application may have seen.
  */
 public final class Dispatcher {
     private static final int CONNECTION_UNSENT_BYTES_MAX = 2 << 20;
@@ -58,16 +58,17 @@ public final class Dispatcher {
         }
     }
 
-    /** Retries the subscriptions whose consumers were too slow. */
+    /** Resumes dispatch for the subscriptions that were throttled by slow consumers. */
     public void resumeThrottled() {
         throttled.forEach(store.queues()::markReady);
         throttled.clear();
     }
 
-    /** Does one slice of dispatching, and requests another turn if work remains. */
+    /** Dispatches a bounded batch of messages, and requests another run if work remains. */
     public void dispatch() {
         WorkBudget budget = new WorkBudget();
-        // A separate budget, so that busy local consumers cannot starve a remote one's selector.
+        // Remote consumers get a separate budget, so that busy local consumers cannot starve their
+        // selector scans.
         WorkBudget remoteBudget = new WorkBudget();
         while (store.queues().hasReady() && !budget.isSpent() && !remoteBudget.isSpent()) {
             Subscription subscription = store.queues().nextReady();
@@ -93,20 +94,21 @@ public final class Dispatcher {
         boolean hasProgressed = false;
         while (!round.isEmpty() && !budget.isSpent()) {
             QueueConsumer consumer = round.removeFirst();
-            if (isReceptive(consumer) && step(consumer, budget)) {
+            if (canReceive(consumer) && step(consumer, budget)) {
                 round.addLast(consumer);
                 consumers.remove(consumer);
                 consumers.add(consumer);
                 hasProgressed = true;
             }
         }
-        // One consumer's progress can uncover messages of another consumer's groups.
+        // Run again: one consumer's progress can bring messages of another consumer's message
+        // groups into the window.
         if (hasProgressed) {
             store.queues().markReady(subscription);
         }
     }
 
-    private boolean isReceptive(QueueConsumer consumer) {
+    private boolean canReceive(QueueConsumer consumer) {
         ClientLink link = consumer.connection.link;
         if (!consumer.hasCredit() || link == null || !link.isOpen()) {
             remove(consumer);
@@ -124,7 +126,10 @@ public final class Dispatcher {
         return false;
     }
 
-    /** Delivers or expires one message or scans for more; returns false if there is none. */
+    /**
+     * Delivers or expires one message, or scans for more. Returns false if there is nothing to do
+     * for the consumer.
+     */
     private boolean step(QueueConsumer consumer, WorkBudget budget) {
         QueuedMessage message = deliveries.nextFor(consumer);
         if (message == null) {
@@ -143,7 +148,7 @@ public final class Dispatcher {
         return true;
     }
 
-    /** Returns the number of bytes delivered. */
+    /** Delivers a message to a consumer and returns the number of bytes delivered. */
     private int deliver(QueueConsumer consumer, QueuedMessage message) {
         byte[] envelope = store.payloads().read(message.payload());
         if (envelope == null) {

@@ -48,7 +48,8 @@ final class MessageGroups {
         if (binding != null) {
             return binding.consumer == consumer;
         }
-        // A consumer with another selector might never take this message.
+        // An idle group stays with its last consumer only if both use the same selector. Otherwise
+        // that consumer might never accept this message.
         QueueConsumer last = idle.get(key);
         return last == null || last == consumer || last.isClosed || last.cursor != consumer.cursor;
     }
@@ -62,7 +63,10 @@ final class MessageGroups {
         }
     }
 
-    /** Returns whether the delivery was the last unacknowledged one of a group. */
+    /**
+     * Records the end of a delivery, and returns whether it was the last unacknowledged one of its
+     * message group.
+     */
     boolean ended(Delivery delivery) {
         Key key = new Key(delivery.subscription(), delivery.message().group());
         Binding binding = busy.remove(key);

@@ -41,9 +41,10 @@ final class Publisher {
     }
 
     /**
-     * Stores all messages of a request, or none.
+     * Routes and stores the messages of a request, either all or none.
      *
-     * @param checkWeight throws if the caller cannot take messages of this total weight
+     * @param checkWeight receives the running total of {@link RoutedMessage#weight()}, and throws
+     *     if it exceeds the caller's limit
      */
     List<RoutedMessage> route(
             ClientConnection sender, Caller caller, JmsFields request, LongConsumer checkWeight) {
@@ -102,7 +103,7 @@ final class Publisher {
     }
 
     /**
-     * Validates and publishes a quarantined message. On success it takes over the stored chunks.
+     * Validates and publishes a quarantined message. On success, the message owns the given chunks.
      */
     void republish(JmsFields envelope, List<Long> chunks) {
         byte[] encoded = envelope.encode();

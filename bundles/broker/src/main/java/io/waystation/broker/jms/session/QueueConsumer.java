@@ -31,7 +31,10 @@ final class QueueConsumer {
         return cursor.subscription();
     }
 
-    /** Adds credit. The response runs when the consumer has received what it can. */
+    /**
+     * Adds credit. The response callback runs once the consumer has been sent all messages that it
+     * can currently receive.
+     */
     void grant(int messages, long bytes, boolean drains, Runnable response) {
         if (messages < 0 || bytes < 0) {
             throw JmsError.INVALID_REQUEST.exception("Credit must not be negative");

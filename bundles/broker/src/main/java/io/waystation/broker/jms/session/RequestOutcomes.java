@@ -9,8 +9,8 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 
 /**
- * Makes sequenced requests take effect once. Requests run in order, so the highest sequence and the
- * recent failures are enough to repeat any response.
+ * Deduplicates sequenced requests, so that each takes effect exactly once. Requests run in order,
+ * so the highest sequence number and the recent failures are enough to reproduce any response.
  */
 final class RequestOutcomes {
     private static final int PRUNE_INTERVAL = 1024;
@@ -50,7 +50,10 @@ final class RequestOutcomes {
         advance(connection, sequence);
     }
 
-    /** Records that the requests up to a sequence were lost or rejected before they got here. */
+    /**
+     * Records that the requests up to a sequence number were lost or rejected before they could be
+     * executed.
+     */
     void skipTo(ClientConnection connection, long sequence) {
         if (sequence > connection.lastSequence) {
             rows.insert(

@@ -20,7 +20,10 @@ record RoutedMessage(long serial, QueuedMessage message, long dueMs, List<Long> 
         return message.writeTo(new RowWriter()).number(dueMs).numbers(subscriptions);
     }
 
-    /** Returns how much it counts towards the size of a transaction. */
+    /**
+     * Returns this message's contribution to the size of a transaction: one per target
+     * subscription, and at least one.
+     */
     int weight() {
         return Math.max(1, subscriptions.size());
     }

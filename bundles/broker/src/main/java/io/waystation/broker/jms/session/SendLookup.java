@@ -23,9 +23,10 @@ final class SendLookup {
     private @Nullable BatchRecord last;
 
     /**
-     * How a message was sent.
+     * The details of the send that stored a payload.
      *
-     * @param serial its number as a staged send; 0 if it was not staged
+     * @param serial the serial number under which it was staged in a transaction; 0 if it was not
+     *     staged
      */
     record Origin(long serial, List<Long> chunks) {}
 
@@ -33,7 +34,7 @@ final class SendLookup {
         this.records = records;
     }
 
-    /** Returns null if the records are unavailable. */
+    /** Returns the send details of a payload, or null if its log records are unavailable. */
     @Nullable Origin origin(long id) {
         if (!stored.containsKey(id)) {
             readRowsAfter(id);
@@ -42,7 +43,7 @@ final class SendLookup {
         return payload == null ? null : new Origin(serials.getOrDefault(id, 0L), payload.chunks());
     }
 
-    /** Returns null if the record is unavailable. */
+    /** Returns the payload at a log position, or null if its record is unavailable. */
     @Nullable ByteBuffer payload(long id) {
         BatchRecord record = recordAt(id);
         if (record != null) {
@@ -55,7 +56,7 @@ final class SendLookup {
         return null;
     }
 
-    /** The rows of a send are in the first state entry after its payload. */
+    /** Loads the rows of a send, which are in the first state entry after its payload. */
     private void readRowsAfter(long id) {
         for (BatchRecord record = recordAt(id);
                 record != null;
@@ -64,14 +65,14 @@ final class SendLookup {
                 if (entries.position() > id && entries.kind() == EntryKind.JMS_STATE) {
                     stored.clear();
                     serials.clear();
-                    JmsLog.changesOf(entries.body()).visit(this::note);
+                    JmsLog.changesOf(entries.body()).visit(this::recordChange);
                     return;
                 }
             }
         }
     }
 
-    private void note(byte[] key, byte @Nullable [] value, boolean isNew) {
+    private void recordChange(byte[] key, byte @Nullable [] value, boolean isNew) {
         if (value != null && isNew && Table.PAYLOAD.contains(key)) {
             Payloads.Stored payload = Payloads.Stored.read(new Row(key, value));
             stored.put(payload.position(), payload);

@@ -79,8 +79,8 @@ public final class TailMessages {
     }
 
     /**
-     * Returns an envelope with its whole body, or with a {@code BODY_LENGTH} if a part is
-     * unavailable.
+     * Returns the envelope of a send with its complete body. If a part is unavailable, the envelope
+     * has a {@code BODY_LENGTH} field instead of a body.
      */
     public JmsFields read(Send send) {
         ByteBuffer payload = log.payload(send.envelope);
@@ -152,7 +152,7 @@ public final class TailMessages {
         }
 
         void collect(List<Send> sends) {
-            // What remains was staged before the tail.
+            // Keep only the serial numbers of sends that were staged before the tail began.
             unstaged.removeIf(serial -> staged.remove(serial) != null);
             newlyStaged.values().retainAll(pending.keySet());
             staged.putAll(newlyStaged);
@@ -169,7 +169,10 @@ public final class TailMessages {
             released.forEach(pending::remove);
         }
 
-        /** Without its records a send cannot be ruled out, so it is listed as incomplete. */
+        /**
+         * Adds a send that began before the tail if this entry commits it. If its records are
+         * unavailable, the send cannot be ruled out and is listed as incomplete.
+         */
         private void collectEarlier(long id, List<Send> sends) {
             SendLookup.Origin origin = log.origin(id);
             if (origin == null) {

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Sends and local transactions. A commit is a single log entry. */
+/** Executes sends and local transactions. A commit is a single log entry. */
 final class Transactions {
     private static final long[] NO_IDS = {};
 
@@ -72,7 +72,7 @@ final class Transactions {
                 .forEach(delivery -> deliveries.end(delivery, Deliveries.Outcome.ACKNOWLEDGED));
     }
 
-    /** Hands the work that a request describes over to an XA branch. */
+    /** Moves the sends and acknowledgements listed in a request to an XA branch. */
     void transfer(ClientConnection connection, Caller caller, JmsFields request, Work branch) {
         collectSends(connection, caller, request, branch).forEach(routed -> stage(branch, routed));
         for (Delivery delivery : deliveries.detach(connection, deliveryIds(request))) {
@@ -100,7 +100,10 @@ final class Transactions {
         work.acknowledgements.clear();
     }
 
-    /** Validates a whole transaction and takes its sends; rolls it back if it cannot commit. */
+    /**
+     * Validates a transaction, then removes and returns its sends. Rolls the transaction back if it
+     * cannot commit.
+     */
     private List<RoutedMessage> collectSends(
             ClientConnection connection, Caller caller, JmsFields request, @Nullable Work branch) {
         try {
@@ -121,7 +124,10 @@ final class Transactions {
         }
     }
 
-    /** Checks that the broker has all the work that the client believes it has. */
+    /**
+     * Checks that the broker holds all sends and deliveries that the request lists, and returns the
+     * size of the transaction.
+     */
     private static long verifiedSize(ClientConnection connection, JmsFields request) {
         Work staged = connection.transactions.get(request.find(JmsField.TRANSACTION));
         if (request.get(JmsField.COUNT, 0) != (staged == null ? 0 : staged.sends.size())) {

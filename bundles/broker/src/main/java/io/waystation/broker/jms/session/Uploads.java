@@ -21,7 +21,7 @@ import java.util.List;
 
 /** The chunks of large messages whose envelopes have not been sent yet. */
 final class Uploads {
-    /** Only the last chunk may be smaller, which bounds the number of chunks. */
+    /** The minimum size of every chunk except the last, which limits the number of chunks. */
     private static final int CHUNK_BYTES_MIN = 64 << 10;
 
     private final Rows rows;

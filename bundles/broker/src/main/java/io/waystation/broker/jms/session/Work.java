@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The sends and acknowledgements of a local transaction or XA branch. */
 final class Work {
-    /** The id under which its rows are stored. */
+    /** The id in the keys of this transaction's rows. */
     final long id;
 
     final List<RoutedMessage> sends = new ArrayList<>();

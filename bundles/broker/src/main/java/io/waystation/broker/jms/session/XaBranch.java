@@ -8,7 +8,10 @@ public final class XaBranch {
     /** The states of a branch. Their names are stored. */
     public enum State {
         ACTIVE,
-        /** Rolled back by the broker before it was prepared; kept to tell the coordinator. */
+        /**
+         * Rolled back by the broker before it was prepared. The branch is kept so that the rollback
+         * can be reported to the coordinator.
+         */
         ROLLED_BACK,
         PREPARED,
         HEURISTIC_COMMIT,
@@ -70,7 +73,10 @@ public final class XaBranch {
         return work.acknowledgements.size();
     }
 
-    /** Returns whether only its coordinator or an operator can end it. */
+    /**
+     * Returns whether the branch is prepared or heuristically completed, so that only its
+     * coordinator or an operator can end it.
+     */
     boolean isInDoubt() {
         return state != State.ACTIVE && state != State.ROLLED_BACK;
     }

@@ -134,7 +134,10 @@ public final class XaBranches {
         return branches.values().stream().filter(XaBranch::isInDoubt).toList();
     }
 
-    /** Completes a prepared branch on an operator's decision, and remembers that. */
+    /**
+     * Commits or rolls back a prepared branch at an operator's request, and records the heuristic
+     * outcome.
+     */
     public void completeHeuristically(JmsFields request, boolean isCommitted) {
         XaBranch branch = get(Caller.UNRESTRICTED, request);
         require(branch, State.PREPARED);
@@ -182,7 +185,8 @@ public final class XaBranches {
     private XaBranch getForCompletion(Caller caller, JmsFields request, State expected) {
         XaBranch branch = get(caller, request);
         if (branch.state == State.ROLLED_BACK) {
-            // A coordinator that is told so does not call rollback.
+            // Remove the branch now: a coordinator that receives the rolled-back error does not
+            // call rollback.
             remove(branch);
         }
         require(branch, expected);

@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
- * Envelopes and chunks in the log. Each is stored once and counts the rows that refer to it. Its id
- * is the position at which it was first written, and survives relocation.
+ * Stores message envelopes and body chunks in the log. Each payload is written once and is
+ * reference-counted. Its id is the log position at which it was first written, and does not change
+ * on relocation.
  */
 public final class Payloads {
     private static final int RELOCATION_ROWS = 1024;
     private static final int RELOCATION_BYTES = 4 << 20;
 
-    /** Relocation must free this many times the bytes that it copies. */
+    /** The minimum ratio of freed bytes to copied bytes that makes a relocation worthwhile. */
     private static final int RELOCATION_GAIN = 4;
 
     /** Approximate log bytes of a payload's entry header and rows. */
@@ -45,6 +46,8 @@ public final class Payloads {
     }
 
     /**
+     * Loads the total size of the live payloads.
+     *
      * @param onDamaged receives the position of a payload that cannot be read
      */
     public Payloads(JmsLog log, Rows rows, LongConsumer onDamaged) {
@@ -56,9 +59,9 @@ public final class Payloads {
     }
 
     /**
-     * Checks that the disk can take new payloads.
+     * Checks that the disk has room for new payloads.
      *
-     * @throws io.waystation.wire.WireException if it cannot
+     * @throws io.waystation.wire.WireException if the disk is almost full
      */
     public void requireRoom(long bytes) {
         if (log.isDiskFullFor(bytes)) {
@@ -109,7 +112,10 @@ public final class Payloads {
         stored.chunks.forEach(this::release);
     }
 
-    /** Returns the first position that is needed, whether or not pending changes commit. */
+    /**
+     * Returns the oldest log position of a live payload. The result is safe whether or not the
+     * pending changes commit.
+     */
     public long firstNeeded() {
         byte[] prefix = Table.PAYLOAD.key();
         List<Row> pending = rows.first(prefix, 1);
@@ -126,8 +132,8 @@ public final class Payloads {
     }
 
     /**
-     * Copies a slice of the payloads before a position to the end of the log, if that frees much
-     * more than it writes. A dense backlog stays where it is.
+     * Copies a batch of the payloads before a position to the end of the log, if that frees much
+     * more space than it writes. A dense backlog is not moved.
      *
      * @return whether anything was copied
      */
@@ -152,7 +158,8 @@ public final class Payloads {
         long start = slice.getFirst().position;
         boolean isSliceSparse = bytes * RELOCATION_GAIN <= sliceEnd - start;
         boolean isLogSparse = liveBytes * RELOCATION_GAIN <= log.appliedPosition() - start;
-        // Once the reserve is used up, copy only what allows a trim right away.
+        // Once the disk reserve is used up, relocate only if the log can be trimmed immediately
+        // afterwards.
         boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isReserveFullFor(bytes));
         return isWorthwhile && relocate(slice);
     }

@@ -62,8 +62,8 @@ public final class Rows {
         this.log = log;
         this.onFailure = onFailure;
         Row limit = get(Table.ID_LIMIT.key());
-        // Clients may hold ids from a part of the log that was lost. The position jumps past those
-        // at an unclean election, and the clock does after a restore.
+        // Clients may hold ids from a lost part of the log. New ids must be higher: the log
+        // position ensures this after an unclean election, and the clock after a restore.
         lastId =
                 Math.max(
                         log.appliedPosition() + nowMs * IDS_PER_MS,
@@ -71,7 +71,7 @@ public final class Rows {
         plausibleIdMax = lastId + ID_SKIP_MAX;
     }
 
-    /** Returns an id above all that any master has used. */
+    /** Returns a new id that is greater than every id that any master has issued. */
     public long nextId() {
         if (lastId >= idLimit) {
             idLimit = lastId + ID_BLOCK;
@@ -80,7 +80,10 @@ public final class Rows {
         return ++lastId;
     }
 
-    /** Keeps future ids above one that a client holds, unless no master could have issued it. */
+    /**
+     * Ensures that future ids exceed an id that a client holds. Ignores implausibly high ids, which
+     * no master could have issued.
+     */
     public void skipIdsTo(long id) {
         if (id > lastId && id <= plausibleIdMax) {
             lastId = id;
@@ -132,7 +135,10 @@ public final class Rows {
         change(key, value.toBytes(), false);
     }
 
-    /** Adds a row that certainly does not exist. If it is deleted soon, it never reaches LMDB. */
+    /**
+     * Adds a row whose key is known to be absent. If the row is deleted soon afterwards, it is
+     * never written to LMDB.
+     */
     public void insert(byte[] key, RowWriter value) {
         change(key, value.toBytes(), true);
     }
@@ -146,7 +152,10 @@ public final class Rows {
         commitActions.add(action);
     }
 
-    /** Flushes if much has accumulated. Call only where the rows are consistent. */
+    /**
+     * Flushes if the unflushed changes exceed a size threshold. Call only when the rows are
+     * consistent.
+     */
     public void checkpoint() {
         if (unflushedBytes >= CHECKPOINT_BYTES) {
             flush();

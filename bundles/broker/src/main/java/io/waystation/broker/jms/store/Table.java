@@ -11,64 +11,100 @@ import java.nio.charset.StandardCharsets;
  * append.
  */
 public enum Table {
-    /** No parts: the format version. Present once the group has served as the JMS home. */
+    /**
+     * Key: no parts. Value: the format version. Present once the group has served as the JMS home.
+     */
     FORMAT('v'),
-    /** No parts: an upper bound of the ids in use. */
+    /** Key: no parts. Value: an upper bound of the ids in use. */
     ID_LIMIT('i'),
-    /** Destination: kind, name, owning connection, settings. */
+    /** Key: destination id. Value: kind, name, owning connection, settings. */
     DESTINATION('d'),
-    /** Subscription: destination, flags, client id, name, selector, owning connection. */
+    /**
+     * Key: subscription id. Value: destination, flags, client id, name, selector, owning
+     * connection.
+     */
     SUBSCRIPTION('s'),
-    /** Subscription: its counters. */
+    /** Key: subscription id. Value: the subscription's message counters. */
     COUNTERS('n'),
-    /** Subscription: empty. It was deleted, and its messages are still being removed. */
+    /**
+     * Key: subscription id. Value: empty. Marks a deleted subscription whose messages are still
+     * being removed.
+     */
     DELETED('g'),
     /**
-     * The client's connection id as text: number, id, user, epoch, attempt, client id, lost time.
+     * Key: the client's connection id as text. Value: number, id, user, epoch, attempt, client id,
+     * time of loss.
      */
     CONNECTION('c'),
-    /** The same, for a connection that has lost its resources. */
+    /**
+     * A timed-out connection whose resources have been released. Key and value are as in {@link
+     * #CONNECTION}.
+     */
     LOST_CONNECTION('l'),
-    /** Time of the loss, connection: the client's connection id. */
+    /**
+     * Key: time of loss, connection number. Value: the client's connection id. Indexes {@link
+     * #LOST_CONNECTION}.
+     */
     LOST_BY_TIME('o'),
-    /** Connection: its highest executed sequence. */
+    /**
+     * Key: connection number. Value: the highest sequence number that the connection has executed.
+     */
     SEQUENCE('u'),
     /**
-     * Connection, sequence: code and text of the error that the request ended with; or 0 and the
-     * first of the sequences up to this one that never arrived.
+     * Key: connection number, sequence number. Value: the error code and text of the failed
+     * request. For a range of requests that never arrived, the key holds its last sequence number,
+     * and the value is 0 and its first sequence number.
      */
     FAILURE('e'),
-    /** Connection, consumer number: subscription, selector. */
+    /** Key: connection number, consumer number. Value: subscription id, selector. */
     CONSUMER('k'),
-    /** Subscription, order: a message that can be delivered. */
+    /** Key: subscription id, sort order. Value: a message that is ready for delivery. */
     AVAILABLE('q'),
-    /** Subscription, due time, order: a delayed message. */
+    /** Key: subscription id, due time, sort order. Value: a delayed message. */
     SCHEDULED('w'),
-    /** Subscription, expiration, order: empty. Indexes {@link #AVAILABLE}. */
+    /**
+     * Key: subscription id, expiration time, sort order. Value: empty. Indexes {@link #AVAILABLE}.
+     */
     EXPIRY('x'),
-    /** Delivery: owning connection or branch, consumer number, subscription, message. */
+    /**
+     * Key: delivery id. Value: owning connection or XA branch, consumer number, subscription id,
+     * message.
+     */
     DELIVERY('a'),
-    /** Local transaction: connection, the client's transaction number. */
+    /** Key: local transaction id. Value: connection number, the client's transaction number. */
     TRANSACTION('t'),
-    /** XA branch: Xid, connection, user, start time, deadline, state. */
+    /** Key: XA branch id. Value: Xid, connection number, user, start time, deadline, state. */
     BRANCH('y'),
-    /** Local transaction or branch, serial number: message, due time, subscriptions. */
+    /**
+     * An uncommitted send. Key: local transaction or XA branch id, serial number. Value: message,
+     * due time, subscriptions.
+     */
     STAGED('z'),
-    /** Connection, upload number, index: the chunk's payload, its length. */
+    /**
+     * Key: connection number, upload number, chunk index. Value: the chunk's payload id and length.
+     */
     UPLOAD('p'),
-    /** A bridge's subscription, queue of its RocketMQ topic: the next offset to import. */
+    /**
+     * Key: a bridge's subscription id, a queue of its RocketMQ topic. Value: the next offset to
+     * import.
+     */
     IMPORT_OFFSET('r'),
-    /** Log position: payload id, length, reference count, ids of its chunks. Holds retention. */
+    /**
+     * Key: log position. Value: payload id, length, reference count, chunk ids. The row prevents
+     * retention from deleting that position.
+     */
     PAYLOAD('b'),
-    /** No parts: the approximate log bytes of all payloads. */
+    /** Key: no parts. Value: the approximate size of all payloads in the log, in bytes. */
     PAYLOAD_BYTES('h'),
-    /** Payload id: its log position, if it was relocated. */
+    /** Key: payload id. Value: the new log position of a relocated payload. */
     RELOCATED('f'),
 
     /**
-     * A quarantined tail's fingerprint: the number of the first message that is not republished
-     * yet. No parts: fingerprint, number, bytes and chunks of the large message that is being
-     * republished.
+     * Key: the fingerprint of a quarantined tail. Value: the number of the first message that is
+     * not republished yet.
+     *
+     * <p>The row whose key has no parts describes the large message that is being republished:
+     * fingerprint, number, bytes and chunks.
      */
     REPUBLISHED('R');
 

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Shows what consumer groups have consumed and what they have left. On readers' threads. */
+/** Reports the progress and backlog of consumer groups. Disk reads run on reader threads. */
 public final class BacklogProcessor {
     private final BrokerContext context;
     private final Sessions sessions;
@@ -35,14 +35,14 @@ public final class BacklogProcessor {
         this.sessions = sessions;
     }
 
-    /** One group, in one topic or in all of its topics. */
+    /** Responds with one consumer group's offsets, in one topic or in all of its topics. */
     public void ofGroup(RemotingChannel channel, RemotingCommand request) {
         ConsumeStatsRequestHeader header = ConsumeStatsRequestHeader.decode(request);
-        String only = header.topic();
+        String requestedTopic = header.topic();
         Collection<String> topics =
-                only == null || only.isEmpty()
+                requestedTopic == null || requestedTopic.isEmpty()
                         ? topicsOf(header.consumerGroup())
-                        : List.of(context.topic(only).name());
+                        : List.of(context.topic(requestedTopic).name());
         context.read(
                 channel,
                 request,
@@ -63,7 +63,7 @@ public final class BacklogProcessor {
                 });
     }
 
-    /** Every group of this broker, topic by topic. */
+    /** Responds with the offsets of every consumer group on this broker, per topic. */
     public void ofBroker(RemotingChannel channel, RemotingCommand request) {
         boolean onlyOrdered = request.optionalBoolean("isOrder", false);
         context.read(
@@ -95,7 +95,8 @@ public final class BacklogProcessor {
             offsets.put(
                     new MessageQueue(topic.name(), context.group(), id),
                     new ConsumeOffset(
-                            // Tools take the difference for the backlog.
+                            // Subtract offset gaps, because tools compute the backlog as broker
+                            // offset minus consumer offset.
                             queue.nextOffset() - queue.holesFrom(offset),
                             offset,
                             offset,
@@ -104,7 +105,7 @@ public final class BacklogProcessor {
         return offsets;
     }
 
-    /** How far behind in time a group is in the queues of a topic. */
+    /** Responds with a consumer group's time lag in each queue of a topic. */
     public void timeSpan(RemotingChannel channel, RemotingCommand request) {
         TopicSettings topic = context.topic(request.requiredText("topic"));
         String group = request.requiredText("group");
@@ -136,7 +137,7 @@ public final class BacklogProcessor {
                 isBehind ? context.clock().wallMs() - storeTime(queue, offset) : 0);
     }
 
-    /** Topics that a group subscribes to or has offsets in. */
+    /** Returns the topics that a consumer group subscribes to or has offsets in. */
     Set<String> topicsOf(String group) {
         Set<String> topics = new TreeSet<>();
         ConsumerSession session = sessions.consumers(group);
@@ -152,7 +153,7 @@ public final class BacklogProcessor {
         return topics;
     }
 
-    /** Store time of the message at an offset; 0 when there is none. */
+    /** Returns the store time of the message at an offset, or 0 if there is none. */
     static long storeTime(QueueIndex queue, long offset) {
         if (offset < queue.minOffset()) {
             return 0;

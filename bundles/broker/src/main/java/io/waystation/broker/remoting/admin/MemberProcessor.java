@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Passes what tools ask of a consumer on to it, and its answer back. On I/O and readers' threads.
+ * Relays requests from admin tools to a consumer, and its responses back. Runs on I/O and reader
+ * threads.
  */
 public final class MemberProcessor {
     private static final long TIMEOUT_MS = 10_000;
@@ -37,13 +38,16 @@ public final class MemberProcessor {
         this.sessions = sessions;
     }
 
-    /** What a consumer is doing: its queues, threads, settings. */
+    /** Relays a request for a consumer's running info: its queues, threads and settings. */
     public void runningInfo(RemotingChannel channel, RemotingCommand request) {
         Member member = member(request.requiredText("clientId"), group(request));
         relay(channel, request, member, copy(request));
     }
 
-    /** Lets a consumer consume one message, whoever else has it. */
+    /**
+     * Sends one stored message to a consumer for immediate processing, regardless of queue
+     * assignment.
+     */
     public void consumeDirectly(RemotingChannel channel, RemotingCommand request) {
         Member member = member(request.optionalText("clientId", ""), group(request));
         long position = position(request.requiredText("msgId"));
@@ -95,7 +99,7 @@ public final class MemberProcessor {
         return copy;
     }
 
-    /** The member of that id; of any id when it is empty. */
+    /** Returns the group member with the given client id, or any member if the id is empty. */
     private Member member(String clientId, String group) {
         for (Member member : members(group)) {
             if (clientId.isEmpty() || member.clientId().equals(clientId)) {
@@ -122,55 +126,55 @@ public final class MemberProcessor {
                 to.channel()
                         .call(relayed, TIMEOUT_MS)
                         .whenComplete(
-                                (answer, failure) ->
+                                (reply, failure) ->
                                         channel.respond(
                                                 failure == null
-                                                        ? answered(request, answer)
-                                                        : silent(request, to, failure)));
+                                                        ? relayedResponse(request, reply)
+                                                        : failureResponse(request, to, failure)));
     }
 
-    private static RemotingCommand answered(RemotingCommand request, RemotingCommand answer) {
-        String remark = answer.remark();
+    private static RemotingCommand relayedResponse(RemotingCommand request, RemotingCommand reply) {
+        String remark = reply.remark();
         RemotingCommand response =
                 remark == null
-                        ? request.response(answer.code())
-                        : request.response(answer.code(), remark);
-        response.withBody(answer.bodyBytes());
-        answer.release();
+                        ? request.response(reply.code())
+                        : request.response(reply.code(), remark);
+        response.withBody(reply.bodyBytes());
+        reply.release();
         return response;
     }
 
-    private static RemotingCommand silent(
+    private static RemotingCommand failureResponse(
             RemotingCommand request, Member member, Throwable failure) {
-        boolean isLate =
+        boolean isTimeout =
                 failure instanceof CallException call
                         && call.reason() == CallException.Reason.TIMEOUT;
         return request.response(
-                isLate ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR,
+                isTimeout ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR,
                 "consumer " + member.clientId() + " did not respond: " + failure.getMessage());
     }
 
-    /** Where each member of a group is in a topic, as it says itself. */
+    /** Responds with the offsets that each member of a group reports for a topic. */
     public void status(RemotingChannel channel, RemotingCommand request) {
         String topic = request.requiredText("topic");
         String group = request.requiredText("group");
-        String only = request.optionalText("clientAddr", "");
-        List<Member> asked =
+        String clientId = request.optionalText("clientAddr", "");
+        List<Member> targets =
                 members(group).stream()
-                        .filter(each -> only.isBlank() || each.clientId().equals(only))
+                        .filter(each -> clientId.isBlank() || each.clientId().equals(clientId))
                         .toList();
-        if (asked.isEmpty()) {
+        if (targets.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
                     "no member of consumer group " + Names.printable(group) + " is online");
         }
         Map<String, Map<MessageQueue, Long>> offsets = new ConcurrentHashMap<>();
-        CompletableFuture<?>[] answers =
-                asked.stream()
-                        .map(member -> ask(member, topic, group, offsets))
+        CompletableFuture<?>[] replies =
+                targets.stream()
+                        .map(member -> queryOffsets(member, topic, group, offsets))
                         .toArray(CompletableFuture<?>[]::new);
         var unused =
-                CompletableFuture.allOf(answers)
+                CompletableFuture.allOf(replies)
                         .whenComplete(
                                 (all, failure) ->
                                         channel.respond(
@@ -178,23 +182,26 @@ public final class MemberProcessor {
                                                         .withBody(ConsumerStatus.encode(offsets))));
     }
 
-    /** Who does not answer is left out. */
-    private static CompletableFuture<?> ask(
+    /**
+     * Requests a member's offsets and adds them to the map. A member that does not respond is
+     * omitted.
+     */
+    private static CompletableFuture<?> queryOffsets(
             Member member,
             String topic,
             String group,
             Map<String, Map<MessageQueue, Long>> offsets) {
-        RemotingCommand question =
+        RemotingCommand query =
                 RemotingCommand.request(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT)
                         .add("topic", topic)
                         .add("group", group);
         return member.channel()
-                .call(question, TIMEOUT_MS)
+                .call(query, TIMEOUT_MS)
                 .thenAccept(
-                        answer -> {
-                            byte[] body = answer.bodyBytes();
-                            answer.release();
-                            if (answer.code() == ResponseCode.SUCCESS && body.length > 0) {
+                        reply -> {
+                            byte[] body = reply.bodyBytes();
+                            reply.release();
+                            if (reply.code() == ResponseCode.SUCCESS && body.length > 0) {
                                 offsets.put(member.clientId(), ConsumerStatus.decodeMember(body));
                             }
                         });

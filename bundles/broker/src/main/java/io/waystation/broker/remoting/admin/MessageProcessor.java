@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds messages by their place and by their keys. On readers' threads. */
+/** Looks up messages by log position and by key. Disk reads run on reader threads. */
 public final class MessageProcessor {
     private static final int FOUND_MAX = 64;
     private static final int BODY_BYTES_MAX = 8 << 20;
@@ -64,7 +64,7 @@ public final class MessageProcessor {
                         });
     }
 
-    /** Where the messages of a queue are. */
+    /** Responds with the log position, size and tags of the messages in a range of a queue. */
     public void entries(RemotingChannel channel, RemotingCommand request) {
         QueueRequestHeader header = QueueRequestHeader.decode(request);
         long from = request.requiredLong("index");
@@ -101,12 +101,15 @@ public final class MessageProcessor {
 
     private void query(
             RemotingChannel channel, RemotingCommand request, QueryMessageRequestHeader header) {
-        // Before the index, so that a transaction that commits meanwhile is found in either.
+        // Search the half messages before the index, so that a transaction that commits in between
+        // is not missed.
         ByteBuffer half =
                 request.has(WaystationRequestCode.HALF_FIELD)
                         ? context.view()
                                 .findHalf(
-                                        each -> carries(new StoredMessage().wrap(each, 0), header))
+                                        each ->
+                                                matchesQuery(
+                                                        new StoredMessage().wrap(each, 0), header))
                         : null;
         MessageFinder finder = context.view().finder();
         int max = Math.clamp(header.maxNum(), 1, FOUND_MAX);
@@ -129,16 +132,16 @@ public final class MessageProcessor {
                     (offset, message) -> {
                         StoredMessage stored =
                                 new StoredMessage().wrap(message, message.position());
-                        boolean isWanted =
-                                carries(stored, header)
+                        boolean isIncluded =
+                                matchesQuery(stored, header)
                                         && (!body.isReadable()
                                                 || body.readableBytes() + stored.totalSize()
                                                         <= BODY_BYTES_MAX);
-                        if (isWanted) {
+                        if (isIncluded) {
                             body.writeBytes(
                                     ClientCompatibility.decodable(message.duplicate(), request));
                         }
-                        return isWanted;
+                        return isIncluded;
                     });
         }
         RemotingCommand response =
@@ -153,8 +156,11 @@ public final class MessageProcessor {
                         .withBody(body));
     }
 
-    /** Whether it is not just a message whose key has the same hash. */
-    private static boolean carries(StoredMessage message, QueryMessageRequestHeader header) {
+    /**
+     * Returns whether a message really has the queried topic and key, which rules out hash
+     * collisions.
+     */
+    private static boolean matchesQuery(StoredMessage message, QueryMessageRequestHeader header) {
         if (!message.topic().equals(header.topic())) {
             return false;
         }

@@ -35,7 +35,7 @@ public final class OffsetResetProcessor {
         this.sessions = sessions;
     }
 
-    // --- to a time, or to an offset
+    // Reset to a timestamp or to an explicit offset.
 
     public void reset(RemotingChannel channel, RemotingCommand request) {
         ResetOffsetRequestHeader header = ResetOffsetRequestHeader.decode(request);
@@ -79,7 +79,7 @@ public final class OffsetResetProcessor {
 
     private long target(ResetOffsetRequestHeader header, TopicSettings topic, int queueId) {
         QueueIndex queue = context.view().queue(topic, queueId);
-        long now = context.view().offset(header.group(), topic.queue(queueId));
+        long current = context.view().offset(header.group(), topic.queue(queueId));
         if (header.offset() != NONE) {
             if (header.offset() < queue.minOffset() || header.offset() > queue.nextOffset()) {
                 throw new WireException(
@@ -100,7 +100,7 @@ public final class OffsetResetProcessor {
                 header.timestampMs() < 0
                         ? queue.nextOffset()
                         : queue.offsetAt(header.timestampMs());
-        return header.force() || now == NONE ? target : Math.min(now, target);
+        return header.force() || current == NONE ? target : Math.min(current, target);
     }
 
     private void checkGroup(String group) {
@@ -144,19 +144,19 @@ public final class OffsetResetProcessor {
         }
     }
 
-    // --- to where another group is
+    // Copy the offsets of another consumer group.
 
     public void copy(RemotingChannel channel, RemotingCommand request) {
         String from = request.requiredText("srcGroup");
         String to = request.requiredText("destGroup");
-        String only = request.optionalText("topic");
+        String requestedTopic = request.optionalText("topic");
         checkGroup(from);
         if (!Names.isLegalGroup(to)) {
             throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
         }
         Map<Long, Long> copied = new LinkedHashMap<>();
         for (TopicSettings topic : context.view().topics()) {
-            if (isWanted(topic.name(), only)) {
+            if (shouldCopy(topic.name(), requestedTopic)) {
                 for (int id = 0; id < topic.readQueues(); id++) {
                     long offset = context.view().offset(from, topic.queue(id));
                     if (offset != NONE) {
@@ -165,11 +165,16 @@ public final class OffsetResetProcessor {
                 }
             }
         }
-        move(to, copied, Refusals.answer(channel, request));
+        move(to, copied, Refusals.responder(channel, request));
     }
 
-    /** What is to be had again is a group's own. */
-    private static boolean isWanted(String topic, @Nullable String only) {
-        return (only == null || only.isBlank()) ? !Names.isRetry(topic) : topic.equals(only);
+    /**
+     * Returns whether to copy a topic's offsets. Retry topics belong to a single consumer group, so
+     * they are copied only if named explicitly.
+     */
+    private static boolean shouldCopy(String topic, @Nullable String requestedTopic) {
+        return (requestedTopic == null || requestedTopic.isBlank())
+                ? !Names.isRetry(topic)
+                : topic.equals(requestedTopic);
     }
 }

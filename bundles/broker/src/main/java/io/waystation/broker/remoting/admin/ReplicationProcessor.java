@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Shows tools how the replicas of the group follow their master. Looks twice, a second apart: that
- * is where the rates come from.
+ * Reports the group's replication status to admin tools. Positions are sampled twice, one second
+ * apart, to compute the transfer rates.
  */
 public final class ReplicationProcessor {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -30,7 +30,9 @@ public final class ReplicationProcessor {
     private final SerialExecutor timers;
 
     /**
-     * @param timers on which the second look is taken
+     * Creates the processor.
+     *
+     * @param timers the executor that schedules the second sample
      */
     public ReplicationProcessor(BrokerContext context, SerialExecutor timers) {
         this.context = context;
@@ -44,7 +46,7 @@ public final class ReplicationProcessor {
                     followers(
                             channel,
                             request,
-                            then ->
+                            earlier ->
                                     timers.schedule(
                                             INTERVAL_NS,
                                             () ->
@@ -55,7 +57,9 @@ public final class ReplicationProcessor {
                                                                     respond(
                                                                             channel,
                                                                             request,
-                                                                            master(then, now)))));
+                                                                            master(
+                                                                                    earlier,
+                                                                                    now)))));
             case SLAVE ->
                     timers.schedule(
                             INTERVAL_NS,
@@ -91,7 +95,7 @@ public final class ReplicationProcessor {
         channel.respond(request.response(ResponseCode.SUCCESS).withBody(body));
     }
 
-    private byte[] master(Map<NodeId, Long> then, Map<NodeId, Long> now) {
+    private byte[] master(Map<NodeId, Long> earlier, Map<NodeId, Long> now) {
         GroupStatus status = context.engine().status();
         return ReplicationStatus.encodeMaster(
                 status.appendedPosition(),
@@ -103,7 +107,7 @@ public final class ReplicationProcessor {
                                     return new ReplicationStatus.Follower(
                                             address(node),
                                             position,
-                                            position - then.getOrDefault(node, position),
+                                            position - earlier.getOrDefault(node, position),
                                             status.inSync().contains(node));
                                 })
                         .toList());
@@ -123,7 +127,10 @@ public final class ReplicationProcessor {
                 context.view().lastTimeMs());
     }
 
-    /** The node's name while its broker has not said where it is. */
+    /**
+     * Returns the broker address of a node's replica, or the node id if it has not published a
+     * route yet.
+     */
     private String address(NodeId node) {
         return replicas().stream()
                 .filter(replica -> replica.node().equals(node))

@@ -20,14 +20,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brings one offset reset to a group's running consumers. Most are redirected at their next pull.
- * Push consumers for which that is not enough get a request instead, which pauses RocketMQ's
- * clients for ten seconds. Thread-safe once its queues are added.
+ * Propagates one offset reset to a group's running consumers. Most are redirected at their next
+ * pull. Push consumers for which a redirect is not enough receive a reset request instead, which
+ * pauses RocketMQ's clients for ten seconds. Thread-safe once its queues are added.
  */
 final class ResetDelivery {
     private static final int CPP = Language.number("CPP");
 
-    /** A push consumer that has not pulled by then has a full buffer. */
+    /**
+     * The time after which a push consumer that has not pulled is assumed to have a full buffer,
+     * and is sent a reset request.
+     */
     private static final long PULL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final BrokerContext context;
@@ -50,7 +53,10 @@ final class ResetDelivery {
         isBroadcasting = session != null && session.isBroadcasting();
     }
 
-    /** Must be called before the offset is written, so that no stale commit follows it. */
+    /**
+     * Registers the reset of one queue. Must be called before the offset is written, so that no
+     * stale commit can overwrite it.
+     */
     void add(TopicSettings topic, MessageQueue queue, long offset) {
         PendingReset reset =
                 new PendingReset(
@@ -69,7 +75,10 @@ final class ResetDelivery {
         sessions.resets().put(header.group(), topic.queue(queue.queueId()), reset);
     }
 
-    /** The next master could not tell which broadcasting members have adopted a reset. */
+    /**
+     * Returns whether the reset is recorded in the log for the next master. Broadcasting groups are
+     * excluded, because that master could not determine which members have applied the reset.
+     */
     boolean survivesFailover() {
         return !members.isEmpty() && !isBroadcasting;
     }
@@ -80,7 +89,8 @@ final class ResetDelivery {
             return;
         }
         for (Member member : members) {
-            // After a redirect, these would keep their buffer or their stored offset.
+            // These clients need an explicit request: after a redirect they would keep their
+            // buffered messages or locally stored offset.
             if (isBroadcasting || member.isOwnClient() || member.language() != Language.JAVA) {
                 send(member, resets);
             }

@@ -26,7 +26,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Shows how the broker does and how it is set up, in the words of RocketMQ's tools. */
+/**
+ * Reports the broker's runtime statistics and configuration under the keys that RocketMQ's tools
+ * expect.
+ */
 public final class RuntimeProcessor {
 
     private static final int MS_PER_HOUR = 3_600_000;
@@ -47,7 +50,7 @@ public final class RuntimeProcessor {
                     Map<String, String> table = new LinkedHashMap<>();
                     addTraffic(table);
                     addStore(table);
-                    addWaiting(table);
+                    addQueueMetrics(table);
                     addReplica(table);
                     context.engine().alarms().list().forEach(alarm -> alarm.addTo(table));
                     if (request.optionalBoolean("stateDigest", false)) {
@@ -62,7 +65,7 @@ public final class RuntimeProcessor {
                         table.putAll(context.traffic().zones().lastHour());
                     }
                     if (request.optionalBoolean("clients", false)) {
-                        table.putAll(context.clients().facts());
+                        table.putAll(context.clients().describe());
                     }
                     channel.respond(
                             request.response(ResponseCode.SUCCESS)
@@ -125,8 +128,11 @@ public final class RuntimeProcessor {
                 + " MiB.";
     }
 
-    /** These describe RocketMQ's internals. Its exporter fails if one of them is missing. */
-    private void addWaiting(Map<String, String> table) {
+    /**
+     * Adds the queued send bytes, and placeholders for RocketMQ's internal metrics. RocketMQ's
+     * exporter fails if one of those is missing.
+     */
+    private void addQueueMetrics(Map<String, String> table) {
         table.put("pageCacheLockTimeMills", "0");
         table.put("dispatchMaxBuffer", "0");
         table.put("getMessageEntireTimeMax", "0");
@@ -141,7 +147,7 @@ public final class RuntimeProcessor {
         table.put("waitingSendBytes", Long.toString(context.engine().status().waitingBytes()));
     }
 
-    /** What this replica is, for operators; without a term that it knows of, the term is 0. */
+    /** Adds this replica's role, term and replication positions. The term is 0 if none is known. */
     private void addReplica(Map<String, String> table) {
         GroupStatus status = context.engine().status();
         BrokerOptions options = context.options();
@@ -164,7 +170,10 @@ public final class RuntimeProcessor {
         table.put("waystation.holes", Long.toString(context.view().storeStatus().holeBytes()));
     }
 
-    /** For those that compare replicas; nothing while the state changes. */
+    /**
+     * Adds a digest of the state table for comparing replicas. It is omitted while the state is
+     * changing.
+     */
     private void addStateDigest(Map<String, String> table) {
         StateDigest digest = context.view().stateDigest();
         if (digest != null) {
@@ -178,7 +187,7 @@ public final class RuntimeProcessor {
     }
 
     public void trim(RemotingChannel channel, RemotingCommand request) {
-        context.engine().trimExpired(Refusals.answer(channel, request));
+        context.engine().trimExpired(Refusals.responder(channel, request));
     }
 
     public void config(RemotingChannel channel, RemotingCommand request) {

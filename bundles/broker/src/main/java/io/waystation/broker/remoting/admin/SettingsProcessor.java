@@ -29,7 +29,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Makes, changes, deletes and shows topics and consumer groups, for tools. On I/O threads. */
+/**
+ * Handles the admin requests that create, update, delete and list topics and consumer groups. Runs
+ * on I/O threads.
+ */
 public final class SettingsProcessor {
     private static final int PERMISSIONS =
             TopicSettings.READ | TopicSettings.WRITE | TopicSettings.INHERIT;
@@ -57,15 +60,18 @@ public final class SettingsProcessor {
                         checkedPermissions(header.topic(), header.perm()) | attributes,
                         header.topicSysFlag(),
                         header.order());
-        context.engine().putTopic(topic, new TopicMade(Refusals.answer(channel, request)));
+        context.engine().putTopic(topic, new TopicReply(Refusals.responder(channel, request)));
     }
 
-    /** All of them, or those before the first that is illegal. */
+    /**
+     * Creates or updates a list of topics. The operation is not atomic: if one topic is refused,
+     * others may still be applied.
+     */
     public void putTopics(RemotingChannel channel, RemotingCommand request) {
         List<TopicSettings> topics =
                 TopicConfig.decodeList(request.bodyBytes()).stream().map(this::settings).toList();
-        Completion answer = answer(topics.size(), channel, request);
-        topics.forEach(topic -> context.engine().putTopic(topic, new TopicMade(answer)));
+        Completion barrier = barrier(topics.size(), channel, request);
+        topics.forEach(topic -> context.engine().putTopic(topic, new TopicReply(barrier)));
     }
 
     private TopicSettings settings(TopicConfig config) {
@@ -94,18 +100,18 @@ public final class SettingsProcessor {
         return permissions;
     }
 
-    private static Completion answer(int count, RemotingChannel channel, RemotingCommand request) {
+    private static Completion barrier(int count, RemotingChannel channel, RemotingCommand request) {
         if (count < 1 || count > LIST_MAX) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
                     "a list must have 1 to " + LIST_MAX + " entries");
         }
-        return new CompletionBarrier(count, Refusals.answer(channel, request));
+        return new CompletionBarrier(count, Refusals.responder(channel, request));
     }
 
     public void deleteTopic(RemotingChannel channel, RemotingCommand request) {
         String topic = TopicRequestHeader.decode(request).topic();
-        context.engine().deleteTopic(topic, Refusals.answer(channel, request));
+        context.engine().deleteTopic(topic, Refusals.responder(channel, request));
     }
 
     public void topic(RemotingChannel channel, RemotingCommand request) {
@@ -126,7 +132,10 @@ public final class SettingsProcessor {
                 });
     }
 
-    /** Sends a table, unless the asker has it already. */
+    /**
+     * Responds with a settings table. The body is omitted if the client already has the current
+     * version.
+     */
     private void table(
             RemotingChannel channel, RemotingCommand request, Function<DataVersion, byte[]> body) {
         long version = context.view().settingsVersion();
@@ -151,14 +160,14 @@ public final class SettingsProcessor {
     public void putGroup(RemotingChannel channel, RemotingCommand request) {
         putGroup(
                 SubscriptionGroupConfig.decode(request.bodyBytes()),
-                Refusals.answer(channel, request));
+                Refusals.responder(channel, request));
     }
 
     public void putGroups(RemotingChannel channel, RemotingCommand request) {
         List<SubscriptionGroupConfig> groups =
                 SubscriptionGroupConfig.decodeList(request.bodyBytes());
-        Completion answer = answer(groups.size(), channel, request);
-        groups.forEach(group -> putGroup(group, answer));
+        Completion barrier = barrier(groups.size(), channel, request);
+        groups.forEach(group -> putGroup(group, barrier));
     }
 
     private void putGroup(SubscriptionGroupConfig config, Completion completion) {
@@ -187,13 +196,13 @@ public final class SettingsProcessor {
                 .deleteGroup(
                         header.groupName(),
                         header.cleanOffset(),
-                        Refusals.answer(channel, request));
+                        Refusals.responder(channel, request));
     }
 
     public void group(RemotingChannel channel, RemotingCommand request) {
         String name = request.requiredText("group");
-        // RocketMQ creates the group here, and its proxy relies on that. Our client tests
-        // existence.
+        // RocketMQ creates a missing group on this request, and its proxy relies on that.
+        // Waystation's client uses the request to test for existence.
         if (context.view().group(name) != null || ClientCompatibility.isOwnClient(request)) {
             channel.respond(groupResponse(request, name));
             return;
@@ -247,7 +256,7 @@ public final class SettingsProcessor {
         return TopicAttributes.addTo(config, topic);
     }
 
-    /** A legal name needs no escapes in JSON. */
+    /** Converts a group's settings by way of JSON. A valid group name needs no escaping. */
     private static SubscriptionGroupConfig config(ConsumerGroupSettings group) {
         String json =
                 """
@@ -267,7 +276,7 @@ public final class SettingsProcessor {
         return SubscriptionGroupConfig.decode(json.getBytes(StandardCharsets.UTF_8));
     }
 
-    private record TopicMade(Completion completion) implements Reply<TopicSettings> {
+    private record TopicReply(Completion completion) implements Reply<TopicSettings> {
         @Override
         public void done(TopicSettings result) {
             completion.committed();

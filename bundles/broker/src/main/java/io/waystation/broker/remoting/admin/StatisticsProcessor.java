@@ -29,7 +29,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Shows how topics and consumer groups do, for tools. On I/O and readers' threads. */
+/**
+ * Reports statistics and connections of topics, producers and consumer groups to admin tools. Runs
+ * on I/O and reader threads.
+ */
 public final class StatisticsProcessor {
     private final BrokerContext context;
     private final Sessions sessions;

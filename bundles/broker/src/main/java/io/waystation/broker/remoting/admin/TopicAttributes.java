@@ -17,7 +17,7 @@ final class TopicAttributes {
     private static final String MESSAGE_TYPE = "message.type";
     private static final int TYPE_SHIFT = Integer.numberOfTrailingZeros(TopicSettings.MESSAGE_TYPE);
 
-    /** The index is part of the disk format. */
+    /** The message types. Their indexes are part of the disk format. */
     private static final List<String> TYPES =
             List.of("", "UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED");
 
@@ -46,8 +46,8 @@ final class TopicAttributes {
                 case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue());
                 case "-" + MESSAGE_TYPE -> type = 0;
                 default -> {
-                    // RocketMQ's other attributes configure its store. Scripts that set them must
-                    // keep working.
+                    // Ignore RocketMQ's other attributes, which configure its own store, so that
+                    // scripts that set them keep working.
                 }
             }
         }

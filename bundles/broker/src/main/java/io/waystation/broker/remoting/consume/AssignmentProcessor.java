@@ -26,9 +26,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Tells consumers who leave it to the server which queues of a topic are theirs, in all broker
- * groups that have it: by POP all of them together or with some neighbours, by pull each some. On
- * I/O threads.
+ * Implements server-side queue assignment across all broker groups that have a topic. Pull
+ * consumers get disjoint subsets of the queues. POP consumers share all queues, or share with a
+ * configured number of other members. Runs on I/O threads.
  */
 public final class AssignmentProcessor {
     private final BrokerContext context;
@@ -58,7 +58,7 @@ public final class AssignmentProcessor {
                 .putRequestMode(
                         new RequestMode(
                                 body.consumerGroup(), body.topic(), isPop, body.popShareQueueNum()),
-                        Refusals.answer(channel, request));
+                        Refusals.responder(channel, request));
     }
 
     public void query(RemotingChannel channel, RemotingCommand request) {
@@ -73,7 +73,7 @@ public final class AssignmentProcessor {
         } else if (isPop && sharedQueues <= 0) {
             own = everyQueueOfEachGroup(all);
         } else {
-            own = share(body, sharers(channel, request, body), all, isPop ? sharedQueues : 0);
+            own = allocate(body, memberIds(channel, request, body), all, isPop ? sharedQueues : 0);
         }
         channel.respond(
                 request.response(ResponseCode.SUCCESS)
@@ -84,9 +84,10 @@ public final class AssignmentProcessor {
     }
 
     /**
-     * All that consumers can read, of every broker group, in the order in which clients sort them.
+     * Returns the readable queues of a topic in all broker groups, in the order in which clients
+     * sort them.
      *
-     * @throws WireException (17) when no group has the topic
+     * @throws WireException with code 17 if no group has the topic
      */
     private List<MessageQueue> queues(String topic) {
         Map<GroupName, TopicRoute> groups = context.routes().queues(topic);
@@ -117,26 +118,27 @@ public final class AssignmentProcessor {
                 .toList();
     }
 
-    private List<String> sharers(
+    private List<String> memberIds(
             RemotingChannel channel, RemotingCommand request, QueryAssignmentRequest body) {
-        return sessions.sharers(channel, request, body.consumerGroup()).stream()
+        return sessions.rebalanceMembers(channel, request, body.consumerGroup()).stream()
                 .map(Member::clientId)
                 .toList();
     }
 
     /**
-     * What a member gets of the queues, and with it what some members behind it get.
+     * Returns the queues assigned to a member, together with those of the next {@code further}
+     * members.
      *
-     * @return null when it is not known: the member keeps what it has, and asks again
+     * @return null if the assignment is not known yet; the member then keeps its queues and retries
      */
-    private @Nullable List<MessageQueue> share(
+    private @Nullable List<MessageQueue> allocate(
             QueryAssignmentRequest body,
             List<String> members,
             List<MessageQueue> all,
             int further) {
         int self = members.indexOf(body.clientId());
         if (sessions.mayLackMembers(body.consumerGroup()) || self < 0) {
-            // Heartbeats are still to come.
+            // The member list is incomplete until more heartbeats have arrived.
             return null;
         }
         int count = members.size();
@@ -144,17 +146,21 @@ public final class AssignmentProcessor {
             return everyQueueOfEachGroup(all);
         }
         if (further > 0 && count > all.size()) {
-            // Nobody is left without a queue where queues can be shared.
+            // POP queues can be shared, so give every member a queue even if members outnumber
+            // queues.
             return all.isEmpty() ? all : List.of(all.get(self % all.size()));
         }
         return IntStream.rangeClosed(self, self + further)
-                .flatMap(member -> share(body.strategyName(), all.size(), member % count, count))
+                .flatMap(member -> allocate(body.strategyName(), all.size(), member % count, count))
                 .mapToObj(all::get)
                 .toList();
     }
 
-    /** The queues of one of some members, as clients would share them out themselves. */
-    private static IntStream share(String strategy, int queues, int self, int members) {
+    /**
+     * Returns the indexes of one member's queues, computed with the same allocation strategies as
+     * in the clients.
+     */
+    private static IntStream allocate(String strategy, int queues, int self, int members) {
         return switch (strategy) {
             case "AVG" -> {
                 int larger = queues % members;
@@ -165,7 +171,8 @@ public final class AssignmentProcessor {
             case "AVG_BY_CIRCLE" ->
                     IntStream.iterate(self, queue -> queue < queues, queue -> queue + members);
             default ->
-                    // The client goes on by itself, with the strategy it has.
+                    // On this error, the client falls back to client-side rebalancing with its own
+                    // strategy.
                     throw new WireException(
                             ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                             "allocation strategy "

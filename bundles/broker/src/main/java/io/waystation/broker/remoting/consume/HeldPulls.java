@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Pulls that wait for messages, by queue. One caller looks for those whose time is over; no thread
- * and no timer of their own. Thread-safe.
+ * Long-polling pulls that wait for messages, indexed by queue. Has no thread or timer: the owner
+ * calls {@link #expire} periodically. Thread-safe.
  */
 final class HeldPulls {
     static final int PULLS_MAX = 100_000;
@@ -23,7 +23,9 @@ final class HeldPulls {
     private final AtomicInteger count = new AtomicInteger();
 
     /**
-     * @param offset before which nothing is that it wants
+     * A waiting pull.
+     *
+     * @param offset the offset at which to resume; no earlier message matches the pull's filter
      */
     record Held(Pull pull, long offset) {}
 
@@ -32,13 +34,13 @@ final class HeldPulls {
     }
 
     /**
-     * Holds a pull. The caller looks at the queue again afterwards: a message may have come
-     * between.
+     * Holds a pull. The caller must check the queue again afterwards, because a message may have
+     * arrived in between.
      *
-     * @return false when there are too many, or its time is over
+     * @return false if too many pulls are held or the pull has timed out
      */
     boolean hold(Held held) {
-        if (held.pull.untilNs() - clock.monotonicNs() <= 0) {
+        if (held.pull.deadlineNs() - clock.monotonicNs() <= 0) {
             return false;
         }
         if (count.incrementAndGet() > PULLS_MAX) {
@@ -46,7 +48,7 @@ final class HeldPulls {
             return false;
         }
         byQueue.compute(
-                held.pull.queueName(),
+                held.pull.queueKey(),
                 (queue, list) -> {
                     List<Held> pulls = list == null ? new ArrayList<>(2) : list;
                     pulls.add(held);
@@ -55,7 +57,9 @@ final class HeldPulls {
         return true;
     }
 
-    /** Takes all pulls of a queue out, for the caller to answer or hold again. */
+    /**
+     * Removes and returns all pulls of a queue. The caller must respond to them or hold them again.
+     */
     List<Held> take(long queue) {
         if (count.get() == 0) {
             return List.of();
@@ -68,15 +72,21 @@ final class HeldPulls {
         return taken;
     }
 
-    /** Takes the pulls out whose time is over or whose client is gone. */
+    /**
+     * Removes the pulls that have timed out or whose client has disconnected, and passes them to
+     * the callback.
+     */
     void expire(Consumer<Held> expired) {
         long now = clock.monotonicNs();
-        take(held -> held.pull.untilNs() - now <= 0 || !held.pull.channel().isOpen())
+        take(held -> held.pull.deadlineNs() - now <= 0 || !held.pull.channel().isOpen())
                 .forEach(expired);
     }
 
-    /** Takes those pulls out of all queues, for the caller to answer or hold again. */
-    List<Held> take(Predicate<Held> which) {
+    /**
+     * Removes and returns the matching pulls of all queues. The caller must respond to them or hold
+     * them again.
+     */
+    List<Held> take(Predicate<Held> condition) {
         List<Held> taken = new ArrayList<>();
         for (Long queue : byQueue.keySet()) {
             byQueue.computeIfPresent(
@@ -84,7 +94,7 @@ final class HeldPulls {
                     (name, pulls) -> {
                         for (Iterator<Held> each = pulls.iterator(); each.hasNext(); ) {
                             Held held = each.next();
-                            if (which.test(held)) {
+                            if (condition.test(held)) {
                                 each.remove();
                                 taken.add(held);
                             }
@@ -96,7 +106,7 @@ final class HeldPulls {
         return taken;
     }
 
-    /** Takes every pull out. */
+    /** Removes all pulls and passes them to the callback. */
     void drain(Consumer<Held> each) {
         for (Long queue : byQueue.keySet()) {
             take(queue).forEach(each);

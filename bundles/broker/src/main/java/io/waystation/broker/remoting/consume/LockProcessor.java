@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
-/** Answers orderly consumers who lock their queues. On I/O threads. */
+/** Handles the queue lock and unlock requests of orderly consumers. Runs on I/O threads. */
 public final class LockProcessor {
     private static final int CLIENT_ID_CHARS_MAX = 1_024;
 
@@ -43,12 +43,12 @@ public final class LockProcessor {
         }
         Map<Long, MessageQueue> queues = known(body, TopicSettings::readQueues);
         if (session != null && !sessions.serves(channel, request, body.consumerGroup())) {
-            queues.keySet().forEach(queue -> session.keptOut().keepOut(channel, queue));
+            queues.keySet().forEach(queue -> session.standby().markStandby(channel, queue));
             context.engine()
                     .unlock(
                             body.consumerGroup(),
                             body.clientId(),
-                            names(queues),
+                            queueIds(queues),
                             new NoLocks(channel, request));
             return;
         }
@@ -56,7 +56,7 @@ public final class LockProcessor {
                 .lock(
                         body.consumerGroup(),
                         body.clientId(),
-                        names(queues),
+                        queueIds(queues),
                         new LockReply(channel, request, queues));
     }
 
@@ -67,8 +67,8 @@ public final class LockProcessor {
                 .unlock(
                         body.consumerGroup(),
                         body.clientId(),
-                        names(known(body, topic -> TopicSettings.QUEUES_MAX)),
-                        Refusals.answer(channel, request));
+                        queueIds(known(body, topic -> TopicSettings.QUEUES_MAX)),
+                        Refusals.responder(channel, request));
     }
 
     private static LockBatchRequest decode(RemotingCommand request) {
@@ -82,7 +82,10 @@ public final class LockProcessor {
         return body;
     }
 
-    /** The queues that are this group's, by their names in its log. */
+    /**
+     * Returns the requested queues that exist in this broker group, keyed by their internal queue
+     * id.
+     */
     private Map<Long, MessageQueue> known(
             LockBatchRequest body, ToIntFunction<TopicSettings> queueCount) {
         Map<Long, MessageQueue> known = new LinkedHashMap<>();
@@ -98,11 +101,14 @@ public final class LockProcessor {
         return known;
     }
 
-    private static long[] names(Map<Long, MessageQueue> queues) {
+    private static long[] queueIds(Map<Long, MessageQueue> queues) {
         return queues.keySet().stream().mapToLong(Long::longValue).toArray();
     }
 
-    /** Another zone is served: the client no longer holds what it may have held. */
+    /**
+     * Responds with no locks after releasing those that the client held. Used while another zone's
+     * consumers are being served.
+     */
     private record NoLocks(RemotingChannel channel, RemotingCommand request) implements Completion {
 
         @Override

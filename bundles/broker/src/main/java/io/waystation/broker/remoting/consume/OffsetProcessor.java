@@ -23,7 +23,7 @@ import io.waystation.wire.net.RemotingChannel;
 
 import java.util.function.ToLongFunction;
 
-/** Answers requests about offsets: of consumer groups and of queues. Thread-safe. */
+/** Handles requests for consumer offsets and queue offsets. Thread-safe. */
 public final class OffsetProcessor {
 
     private static final String OFFSET = "offset";
@@ -77,7 +77,10 @@ public final class OffsetProcessor {
         }
     }
 
-    /** Whether an offset or a topic that is missing here does not exist. */
+    /**
+     * Returns whether this replica is up to date, so that a missing offset or topic really does not
+     * exist.
+     */
     private boolean isUpToDate() {
         GroupStatus status = context.engine().status();
         return status.role() == GroupStatus.Role.MASTER
@@ -101,9 +104,10 @@ public final class OffsetProcessor {
     }
 
     /**
-     * A push consumer also gets the start of an empty queue: it would otherwise request the maximum
-     * offset next, and skip what has arrived in between. Other consumers show applications the
-     * result.
+     * Returns whether a consumer group without an offset starts at the queue's first message. For a
+     * push consumer this includes an empty queue: it would otherwise query the maximum offset next
+     * and skip the messages that arrived in between. Other consumers expose the result to the
+     * application, so they get no offset for an empty queue.
      */
     private boolean startsAtFirst(String group, QueueIndex queue) {
         ConsumerSession session = sessions.consumers(group);
@@ -122,7 +126,8 @@ public final class OffsetProcessor {
         }
         long queue = topic.queue(header.queueId());
         if (!context.engine().isMaster()) {
-            // Once queued, it could run after an election whose offset gap was not checked here.
+            // Reject the update now. If it were queued, it could run after an election whose offset
+            // gap has not been checked here.
             channel.respond(
                     request.response(
                             ResponseCode.SERVICE_NOT_AVAILABLE,
@@ -149,7 +154,7 @@ public final class OffsetProcessor {
                         header.consumerGroup(),
                         new long[] {queue},
                         new long[] {header.commitOffset()},
-                        Refusals.answer(channel, request));
+                        Refusals.responder(channel, request));
     }
 
     public void max(RemotingChannel channel, RemotingCommand request) {
@@ -189,8 +194,9 @@ public final class OffsetProcessor {
     }
 
     /**
-     * Returns the store time of a queue's first message. As an extension, {@code fromOffset} skips
-     * the messages before it, and adds how many offsets from there on hold no message.
+     * Responds with the store time of a queue's first message. As an extension, {@code fromOffset}
+     * skips the earlier messages, and the response then includes the number of offsets from there
+     * on that hold no message.
      */
     public void earliestTime(RemotingChannel channel, RemotingCommand request) {
         QueueIndex queue = queue(request);
@@ -213,8 +219,8 @@ public final class OffsetProcessor {
                 });
     }
 
-    /** Something of the message at an offset; -1 when there is none. */
-    public static long at(QueueIndex queue, long offset, ToLongFunction<StoredMessage> what) {
+    /** Returns a numeric field of the message at an offset, or -1 if there is no message. */
+    public static long at(QueueIndex queue, long offset, ToLongFunction<StoredMessage> field) {
         long[] found = {-1};
         queue.read(
                 offset,
@@ -222,7 +228,8 @@ public final class OffsetProcessor {
                 tags -> true,
                 (at, message) -> {
                     found[0] =
-                            what.applyAsLong(new StoredMessage().wrap(message, message.position()));
+                            field.applyAsLong(
+                                    new StoredMessage().wrap(message, message.position()));
                     return true;
                 });
         return found[0];

@@ -31,28 +31,34 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
-/** A request by POP that waits for its answer. For one thread at a time. */
+/** A POP request that is waiting for its response. Used by one thread at a time. */
 final class PendingPop extends PopCommand {
-    /** Room for an answer full of messages that are as long as the first; within these bounds. */
-    private static final int ROOM_BYTES_MIN = 4_096;
+    /**
+     * The lower bound of the initial response buffer, which is sized as if all messages were as
+     * long as the first.
+     */
+    private static final int BUFFER_BYTES_MIN = 4_096;
 
-    private static final int ROOM_BYTES_MAX = 128 << 10;
+    private static final int BUFFER_BYTES_MAX = 128 << 10;
 
     private final Origin origin;
     private final MessageFilter filter;
     private final Map<Queue, List<Long>> offsets = new LinkedHashMap<>();
 
-    /** Messages that come back: they are rewritten when the time of their receipts is known. */
-    private final List<Returned> returned = new ArrayList<>();
+    /**
+     * The messages read from a retry topic. They are rewritten once the pop time for their receipts
+     * is known.
+     */
+    private final List<Retried> retried = new ArrayList<>();
 
     private final StringBuilder attemptsBefore = new StringBuilder();
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
     private long takenBytes;
 
     /**
-     * Whom to answer.
+     * The request and the connection to respond on.
      *
-     * @param isServed whether no other zone is, now
+     * @param isServed tests whether the client's zone is currently being served
      */
     record Origin(
             RemotingChannel channel,
@@ -71,7 +77,7 @@ final class PendingPop extends PopCommand {
         }
     }
 
-    private record Returned(Queue queue, StoredMessage message) {}
+    private record Retried(Queue queue, StoredMessage message) {}
 
     PendingPop(Origin origin, Wanted wanted, MessageFilter filter) {
         super(wanted);
@@ -94,7 +100,10 @@ final class PendingPop extends PopCommand {
         return origin.request.optionalText("attemptId", "");
     }
 
-    /** The retry topic of feature level 1 can also be that of a push consumer group. */
+    /**
+     * Filters a retry topic. At feature level 1, its name can collide with the retry topic of a
+     * push consumer group.
+     */
     @Override
     protected boolean wantsRetry(String retryTopic, ByteBuffer message) {
         if (Names.isPopRetryV2(retryTopic)) {
@@ -115,7 +124,7 @@ final class PendingPop extends PopCommand {
         offsets.computeIfAbsent(queue, q -> new ArrayList<>()).add(place.offset());
         if (place.isRetry()) {
             ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
-            returned.add(new Returned(queue, new StoredMessage().wrap(copy, 0)));
+            retried.add(new Retried(queue, new StoredMessage().wrap(copy, 0)));
             return;
         }
         if (attempts > 0) {
@@ -132,7 +141,7 @@ final class PendingPop extends PopCommand {
             long full = (long) message.remaining() * wanted().messagesMax();
             body =
                     PooledByteBufAllocator.DEFAULT.directBuffer(
-                            Math.clamp(full, ROOM_BYTES_MIN, ROOM_BYTES_MAX));
+                            Math.clamp(full, BUFFER_BYTES_MIN, BUFFER_BYTES_MAX));
         }
         body.writeBytes(message);
     }
@@ -169,11 +178,13 @@ final class PendingPop extends PopCommand {
 
     @Override
     protected boolean isGone() {
-        return !origin.channel.isOpen() || isKeptOut();
+        return !origin.channel.isOpen() || isStandby();
     }
 
-    /** Whether the messages are another zone's now. */
-    boolean isKeptOut() {
+    /**
+     * Returns whether the client is on standby because another zone's consumers are being served.
+     */
+    boolean isStandby() {
         return !origin.isServed.getAsBoolean();
     }
 
@@ -183,7 +194,7 @@ final class PendingPop extends PopCommand {
         Traffic traffic = origin.context.traffic();
         traffic.read(wanted().topic(), wanted().group(), messages, takenBytes);
         traffic.zones().read(origin.channel, origin.request, wanted().topic(), messages);
-        returned.forEach(each -> write(rewritten(each)));
+        retried.forEach(each -> write(rewritten(each)));
         RemotingCommand response = response(ResponseCode.SUCCESS, popTimeMs(), remaining());
         List<PopResponseHeader.Offsets> queues = new ArrayList<>();
         offsets.forEach(
@@ -225,8 +236,8 @@ final class PendingPop extends PopCommand {
         return wanted().isOrdered() ? PopCheck.ORDERED_QUEUE : 0;
     }
 
-    /** As one of the topic that was asked for, with its receipt. */
-    private ByteBuffer rewritten(Returned each) {
+    /** Returns a retried message rewritten with the requested topic's name and its POP receipt. */
+    private ByteBuffer rewritten(Retried each) {
         PopCheck check =
                 new PopCheck(
                         popTimeMs(),
@@ -245,7 +256,7 @@ final class PendingPop extends PopCommand {
         if (properties.length() <= PropertyLimit.BYTES_MAX) {
             writer.topic(wanted().topic());
         } else {
-            // No room for the receipt: clients derive it from the name of the retry topic.
+            // The receipt does not fit. Keep the retry topic's name, from which clients derive it.
             properties.remove(PropertyName.POP_CK);
         }
         writer.properties(PropertyLimit.fit(properties.view()));

@@ -32,11 +32,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Takes requests of consumers by POP, and what they say of the messages. On I/O threads. */
+/**
+ * Handles POP requests, acknowledgements and changes of the invisible time. Runs on I/O threads.
+ */
 public final class PopProcessor {
     private static final int MESSAGES_MAX = 256;
 
-    /** Clients take no frame above 16 MiB; the last message may go beyond this bound. */
+    /**
+     * The soft size limit of a response, which the last message may exceed. Clients reject frames
+     * above 16 MiB.
+     */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
     private static final long INVISIBLE_MS_MAX = TimeUnit.HOURS.toMillis(12);
@@ -46,12 +51,12 @@ public final class PopProcessor {
 
     private final BrokerContext context;
     private final Sessions sessions;
-    private final StandbyPops keptOut;
+    private final StandbyPops standby;
 
     public PopProcessor(BrokerContext context, Sessions sessions) {
         this.context = context;
         this.sessions = sessions;
-        keptOut = new StandbyPops(context.clock());
+        standby = new StandbyPops(context.clock());
     }
 
     public void pop(RemotingChannel channel, RemotingCommand request) {
@@ -101,14 +106,14 @@ public final class PopProcessor {
                                 () -> sessions.serves(channel, request, header.consumerGroup())),
                         wanted,
                         filter);
-        if (pop.isKeptOut()) {
-            keptOut.add(pop);
+        if (pop.isStandby()) {
+            standby.add(pop);
         } else {
             context.engine().pops().pop(pop);
         }
     }
 
-    /** Responds when the group has messages to pop, or when the poll time is over. */
+    /** Responds when the consumer group has messages to pop, or when the poll times out. */
     public void notification(RemotingChannel channel, RemotingCommand request) {
         String group = request.requiredText("consumerGroup");
         if (!Names.isLegalGroup(group)) {
@@ -134,17 +139,20 @@ public final class PopProcessor {
         context.engine().pops().pop(new PendingNotification(channel, request, wanted));
     }
 
-    /** Answers those who were kept out, when their time is over or their zone's turn has come. */
+    /** Completes the standby requests that have timed out or whose zone is now being served. */
     public void expire() {
-        keptOut.look();
+        standby.poll();
     }
 
-    /** Answers everybody who was kept out; when the broker stops. */
+    /** Completes all standby requests. Called when the broker stops. */
     public void close() {
-        keptOut.close();
+        standby.close();
     }
 
-    /** Refuses a long group on a long dead-letter topic: its retries could not be stored. */
+    /**
+     * Rejects a consumer group and topic whose combined names are too long for a POP retry topic.
+     * This can happen with a dead-letter topic.
+     */
     static void checkNames(String group, String topic) {
         if (!Names.isRetry(topic) && !Names.isLegalTopic(Names.popRetryTopic(group, topic))) {
             throw new WireException(
@@ -160,7 +168,7 @@ public final class PopProcessor {
     public void acknowledge(RemotingChannel channel, RemotingCommand request) {
         AckRequestHeader header = AckRequestHeader.decode(request);
         PopReceipt receipt = receipt(header, check(header));
-        acknowledge(receipt.group(), List.of(receipt), Refusals.answer(channel, request));
+        acknowledge(receipt.group(), List.of(receipt), Refusals.responder(channel, request));
     }
 
     public void acknowledgeBatch(RemotingChannel channel, RemotingCommand request) {
@@ -179,7 +187,7 @@ public final class PopProcessor {
             throw new WireException(ResponseCode.INVALID_PARAMETER, "nothing is acknowledged");
         }
         Completion answer =
-                new CompletionBarrier(byGroup.size(), Refusals.answer(channel, request));
+                new CompletionBarrier(byGroup.size(), Refusals.responder(channel, request));
         byGroup.forEach((group, receipts) -> acknowledge(group, receipts, answer));
     }
 
@@ -239,7 +247,7 @@ public final class PopProcessor {
     }
 
     private PopReceipt receipt(AckRequestHeader header, PopCheck check) {
-        // Clients that do not know retry topic V2 name the original topic.
+        // Clients that do not support retry topic V2 send the name of the original topic.
         String name =
                 Names.isRetry(header.topic())
                         ? header.topic()

@@ -26,14 +26,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Lets messages come again that were popped and not acknowledged in time: from the retry topic of
- * their group and topic, and past the group's limit from its dead letters. Thread-safe.
+ * Redelivers messages that were popped but not acknowledged in time. It copies them to the retry
+ * topic of their consumer group and topic or, after the group's retry limit, to its dead-letter
+ * topic. Thread-safe.
  */
 public final class PopRedelivery {
     private static final Logger LOG = LoggerFactory.getLogger(PopRedelivery.class);
     private static final QueueIndex.Limits ONE = new QueueIndex.Limits(1, 1, 1);
 
-    /** Longer than the interval between attempts, each of which renews the alarm. */
+    /**
+     * The lifetime of the alarm. It is longer than the interval between attempts, each of which
+     * renews the alarm.
+     */
     private static final long ALARM_MS = 30_000;
 
     private final BrokerContext context;
@@ -43,7 +47,10 @@ public final class PopRedelivery {
         this.context = context;
     }
 
-    /** Queues a delivery; the group reports it again until it is settled. */
+    /**
+     * Queues an expired delivery. The engine reports it repeatedly until it is acknowledged or
+     * redelivered.
+     */
     public void expired(PopExpired expired) {
         queue.add(expired);
         resume();
@@ -80,7 +87,9 @@ public final class PopRedelivery {
                 context.view().topicOf(receipt.queue()) == null ? null : read(receipt);
         if (stored == null) {
             // The message was trimmed, or its topic deleted.
-            context.engine().pops().acknowledge(receipt.group(), List.of(receipt), new GivenUp());
+            context.engine()
+                    .pops()
+                    .acknowledge(receipt.group(), List.of(receipt), new DiscardReply());
         } else {
             SendCommand retry = message(expired, stored);
             queue.started(receipt, stored.totalSize());
@@ -164,7 +173,7 @@ public final class PopRedelivery {
         }
     }
 
-    private static final class GivenUp implements Reply<Integer> {
+    private static final class DiscardReply implements Reply<Integer> {
         @Override
         public void done(Integer settled) {
             LOG.warn("An unacknowledged message no longer exists");

@@ -7,34 +7,35 @@ import io.waystation.wire.header.PullRequestHeader;
 import io.waystation.wire.net.RemotingChannel;
 
 /**
- * A pull whose request is in order.
+ * A validated pull request.
  *
- * @param queueName of the queue in the group's log
- * @param filter of the subscription
- * @param isHeld whether it was held before
- * @param isAdmitted whether flow control has just given it its turn
- * @param untilNs monotonic time up to which it may wait for messages
+ * @param queueKey the queue's internal id in the group's log
+ * @param filter the subscription's filter
+ * @param isHeld whether the pull has already been held for long polling
+ * @param isAdmitted whether flow control has just admitted the pull
+ * @param deadlineNs the monotonic deadline for waiting for messages
  */
 record Pull(
         RemotingChannel channel,
         RemotingCommand request,
         PullRequestHeader header,
-        long queueName,
+        long queueKey,
         QueueIndex queue,
         MessageFilter filter,
         boolean isHeld,
         boolean isAdmitted,
-        long untilNs) {
+        long deadlineNs) {
 
-    /** The same, now that it is held. */
+    /** Returns this pull marked as held and no longer admitted by flow control. */
     Pull held() {
         return isHeld && !isAdmitted
                 ? this
                 : new Pull(
-                        channel, request, header, queueName, queue, filter, true, false, untilNs);
+                        channel, request, header, queueKey, queue, filter, true, false, deadlineNs);
     }
 
     Pull admitted() {
-        return new Pull(channel, request, header, queueName, queue, filter, isHeld, true, untilNs);
+        return new Pull(
+                channel, request, header, queueKey, queue, filter, isHeld, true, deadlineNs);
     }
 }

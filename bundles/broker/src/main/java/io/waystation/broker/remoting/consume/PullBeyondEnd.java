@@ -7,11 +7,11 @@ import io.waystation.broker.remoting.BrokerContext;
 import java.util.function.LongConsumer;
 
 /**
- * A pull beyond the end of a queue as the master has applied it. A slave can apply and deliver a
- * message first, so the offset is out of range only if the master has not proposed that many
- * messages either. The actions run on a reader thread.
+ * Handles a pull whose offset is beyond the end of the queue that the master has applied. A slave
+ * can apply and deliver a message first, so the offset is out of range only if it is also beyond
+ * the messages that the master has proposed. The actions run on a reader thread.
  *
- * @param await lets the pull wait for messages
+ * @param await holds the pull until messages arrive
  * @param outOfRange redirects the pull to the given offset
  */
 record PullBeyondEnd(
@@ -19,7 +19,7 @@ record PullBeyondEnd(
         implements Reply<Long> {
 
     void check() {
-        context.engine().control().proposedEnd(pull.queueName(), this);
+        context.engine().control().proposedEnd(pull.queueKey(), this);
     }
 
     @Override
@@ -28,7 +28,10 @@ record PullBeyondEnd(
         run(from <= proposedEnd ? await : () -> outOfRange.accept(appliedEnd));
     }
 
-    /** The end is unknown. The pull is checked again when the next message arrives. */
+    /**
+     * Holds the pull, because the proposed end is unknown. It is checked again when the next
+     * message arrives.
+     */
     @Override
     public void refused(Refusal refusal) {
         run(await);

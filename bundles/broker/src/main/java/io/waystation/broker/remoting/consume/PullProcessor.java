@@ -35,47 +35,53 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers pulls: at once, from a reader's thread when the disk is needed, or when messages arrive.
- * Thread-safe.
+ * Handles pull requests. It responds immediately from memory, from a reader thread if the disk is
+ * needed, or later when messages arrive (long polling). Thread-safe.
  */
 public final class PullProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(PullProcessor.class);
     private static final int MESSAGES_MAX = 1_024;
 
-    /** Clients take no frame above 16 MiB; the first message is given even if it is larger. */
+    /**
+     * The size limit of a response. Clients reject frames above 16 MiB. The first message is
+     * returned even if it exceeds the limit.
+     */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** Index entries looked at for one answer. */
+    /** The maximum number of index entries scanned for one response. */
     private static final int SCANNED_MAX = 16_384;
 
     private static final long HOLD_MS_MAX = 60_000;
-    private static final int FIRST_BYTES = 1_280;
-    private static final int FIRST_BYTES_MAX = 256 << 10;
+    private static final int MESSAGE_BYTES_ESTIMATE = 1_280;
+    private static final int INITIAL_BUFFER_BYTES_MAX = 256 << 10;
 
-    /** So many are answered by whoever brings the messages; the rest by readers. */
-    private static final int WOKEN_AT_ONCE_MAX = 8;
+    /**
+     * The number of woken pulls that the waking thread serves itself. The rest go to reader
+     * threads.
+     */
+    private static final int INLINE_WAKEUPS_MAX = 8;
 
     private final BrokerContext context;
     private final Sessions sessions;
     private final MissedHeartbeats missed;
 
-    /** Wait for messages. */
+    /** The pulls that are waiting for messages. */
     private final HeldPulls held;
 
-    /** Wait for their zone's turn. */
-    private final HeldPulls keptOut;
+    /** The pulls that are waiting because another zone's consumers are being served. */
+    private final HeldPulls standby;
 
     public PullProcessor(BrokerContext context, Sessions sessions) {
         this.context = context;
         this.sessions = sessions;
         missed = new MissedHeartbeats(sessions);
         held = new HeldPulls(context.clock());
-        keptOut = new HeldPulls(context.clock());
+        standby = new HeldPulls(context.clock());
     }
 
     public void pull(RemotingChannel channel, RemotingCommand request) {
         PullRequestHeader header = PullRequestHeader.decode(request);
-        TopicSettings topic = checked(header);
+        TopicSettings topic = validate(header);
         MessageFilter filter = filter(channel, header);
         sessions.redelivery()
                 .pulls(
@@ -98,22 +104,25 @@ public final class PullProcessor {
                         filter,
                         false,
                         false,
-                        untilNs(header));
+                        deadlineNs(header));
         long offset = header.queueOffset();
         if (queue.isInMemory(offset)) {
-            answer(pull, offset);
-        } else if (!context.readers().execute(() -> answer(pull, offset))) {
+            serve(pull, offset);
+        } else if (!context.readers().execute(() -> serve(pull, offset))) {
             busy(pull);
         }
     }
 
-    private long untilNs(PullRequestHeader header) {
+    private long deadlineNs(PullRequestHeader header) {
         long waitMs =
                 header.maySuspend() ? Math.clamp(header.suspendTimeoutMillis(), 0, HOLD_MS_MAX) : 0;
         return context.clock().monotonicNs() + TimeUnit.MILLISECONDS.toNanos(waitMs);
     }
 
-    /** Messages have come to a queue: answers who waits for them. On the group's executor. */
+    /**
+     * Serves the pulls that are waiting on a queue after new messages have arrived. Called on the
+     * group's executor.
+     */
     public void arrived(long queue) {
         wake(held.take(queue));
     }
@@ -121,19 +130,22 @@ public final class PullProcessor {
     private void wake(List<Held> woken) {
         for (int i = 0; i < woken.size(); i++) {
             Held each = woken.get(i);
-            if (i < WOKEN_AT_ONCE_MAX && each.pull().queue().isInMemory(each.offset())) {
-                answer(each.pull(), each.offset());
-            } else if (!context.readers().execute(() -> answer(each.pull(), each.offset()))) {
+            if (i < INLINE_WAKEUPS_MAX && each.pull().queue().isInMemory(each.offset())) {
+                serve(each.pull(), each.offset());
+            } else if (!context.readers().execute(() -> serve(each.pull(), each.offset()))) {
                 busy(each.pull());
             }
         }
     }
 
-    /** Answers those whose time is over, or whose zone's turn has come. */
+    /**
+     * Completes the held pulls that have timed out, whose zone is now being served, or that an
+     * offset reset redirects.
+     */
     public void expire() {
-        held.expire(this::giveUp);
-        keptOut.expire(this::giveUp);
-        wake(keptOut.take(each -> isServed(each.pull())));
+        held.expire(this::timeOut);
+        standby.expire(this::timeOut);
+        wake(standby.take(each -> isServed(each.pull())));
         if (!sessions.resets().isEmpty()) {
             wake(held.take(each -> awaitsRedirect(each.pull())));
         }
@@ -146,8 +158,9 @@ public final class PullProcessor {
 
     private @Nullable PendingReset resetOf(Pull pull) {
         String group = pull.header().consumerGroup();
-        PendingReset reset = sessions.resets().find(group, pull.queueName());
-        // Our client's Puller is no member, and reads where the application tells it to.
+        PendingReset reset = sessions.resets().find(group, pull.queueKey());
+        // The Puller of Waystation's client is not a group member and reads at offsets chosen by
+        // the application, so resets do not apply.
         boolean isPuller =
                 reset != null
                         && ClientCompatibility.isOwnClient(pull.request())
@@ -156,15 +169,15 @@ public final class PullProcessor {
         return isPuller ? null : reset;
     }
 
-    /** Answers everybody who waits; when the broker stops. */
+    /** Completes all held pulls. Called when the broker stops. */
     public void close() {
-        held.drain(this::giveUp);
-        keptOut.drain(this::giveUp);
+        held.drain(this::timeOut);
+        standby.drain(this::timeOut);
     }
 
-    // --- checks
+    // Request validation.
 
-    private TopicSettings checked(PullRequestHeader header) {
+    private TopicSettings validate(PullRequestHeader header) {
         String group = header.consumerGroup();
         if (header.commitsOffset()
                 ? !Names.isLegalGroup(group)
@@ -218,13 +231,16 @@ public final class PullProcessor {
         }
         if (subscription.data().version() < header.subVersion()) {
             if (!header.expressionType().equals(SubscriptionData.SQL92)) {
-                // Clients filter by tag themselves, so the new tags need not be known here.
+                // Clients also filter by tag, so all messages can be returned until the new
+                // subscription arrives.
                 return tagsHash -> true;
             }
-            // Every broker group has the trace topic.
+            // Every broker group has the trace topic, so this tests for a cluster with a single
+            // group.
             if (context.routes().queues(Names.TRACE_TOPIC).size() == 1) {
-                // Requests from several broker groups can block all callback threads of a client.
-                missed.ask(channel, header.consumerGroup());
+                // Query the client only in that case: requests from several broker groups can block
+                // all of its callback threads.
+                missed.querySubscriptions(channel, header.consumerGroup());
             }
             throw new WireException(
                     ResponseCode.SUBSCRIPTION_NOT_LATEST,
@@ -233,7 +249,7 @@ public final class PullProcessor {
                             + " yet");
         }
         MessageFilter filter = subscription.filter();
-        // Once more for its complaint.
+        // A null filter means that the expression is invalid. Parse it again to throw the error.
         return filter == null ? MessageFilter.of(subscription.data()) : filter;
     }
 
@@ -259,13 +275,13 @@ public final class PullProcessor {
         }
     }
 
-    // --- answers
+    // Reading and responding.
 
-    private void answer(Pull pull, long from) {
+    private void serve(Pull pull, long from) {
         try {
             read(pull, from);
         } catch (RuntimeException e) {
-            // On the group's executor an exception would stop the group.
+            // Catch everything: an exception on the group's executor would stop the group.
             LOG.error("A pull from {} failed", pull.header().topic(), e);
             pull.channel()
                     .respond(
@@ -283,9 +299,9 @@ public final class PullProcessor {
     private void read(Pull pull, long from) {
         ConsumerSession session = sessions.consumers(pull.header().consumerGroup());
         if (session != null && !isServed(pull)) {
-            session.keptOut().keepOut(pull.channel(), pull.queueName());
-            if (!keptOut.hold(new Held(pull.held(), from))) {
-                nothing(pull, from);
+            session.standby().markStandby(pull.channel(), pull.queueKey());
+            if (!standby.hold(new Held(pull.held(), from))) {
+                respondEmpty(pull, from);
             }
             return;
         }
@@ -294,7 +310,7 @@ public final class PullProcessor {
             respond(pull, reset.responseCode(), reset.offset());
             return;
         }
-        long next = goesOn(session, pull, from);
+        long next = resumeOffset(session, pull, from);
         if (next == from) {
             readFrom(pull, from);
         } else {
@@ -302,31 +318,36 @@ public final class PullProcessor {
         }
     }
 
-    /** Further than it asks for when another zone was served meanwhile. */
-    private long goesOn(@Nullable ConsumerSession session, Pull pull, long from) {
-        if (session == null || session.keptOut().isEmpty()) {
+    /**
+     * Returns the offset at which a pull resumes. It is beyond the requested offset if another
+     * zone's consumers have made progress meanwhile.
+     */
+    private long resumeOffset(@Nullable ConsumerSession session, Pull pull, long from) {
+        if (session == null || session.standby().isEmpty()) {
             return from;
         }
         String group = pull.header().consumerGroup();
-        return session.keptOut()
-                .goesOn(
+        return session.standby()
+                .resumeOffset(
                         pull.channel(),
-                        pull.queueName(),
+                        pull.queueKey(),
                         from,
-                        context.view().offset(group, pull.queueName()));
+                        context.view().offset(group, pull.queueKey()));
     }
 
     private void readFrom(Pull pull, long from) {
         QueueIndex queue = pull.queue();
         long max = queue.nextOffset();
         long min = queue.minOffset();
-        Hole hole = queue.holeFrom(from);
-        // A slave can be behind the replica that the consumer has read from.
+        Hole gap = queue.holeFrom(from);
+        // A slave can be behind the replica that the consumer last read from, so wait instead of
+        // reporting an invalid offset.
         if (from == max || (from > max && !context.engine().isMaster())) {
             await(pull, from);
-        } else if (hole != null && from >= hole.start()) {
-            // Clients go on there at once; what they do about a moved offset takes them seconds.
-            respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, hole.end());
+        } else if (gap != null && from >= gap.start()) {
+            // Clients resume immediately after this code, whereas PULL_OFFSET_MOVED would pause
+            // them for seconds.
+            respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, gap.end());
         } else if (from < min) {
             respond(pull, ResponseCode.PULL_OFFSET_MOVED, min);
         } else if (from > max) {
@@ -341,22 +362,21 @@ public final class PullProcessor {
             respondFound(pull, from, max);
         } else if (!pull.channel()
                 .flow()
-                .defer(context.readers()::execute, () -> answer(pull.admitted(), from))) {
+                .defer(context.readers()::execute, () -> serve(pull.admitted(), from))) {
             busy(pull);
         }
     }
 
     private void await(Pull pull, long from) {
         if (!hold(pull, from)) {
-            nothing(pull, from);
+            respondEmpty(pull, from);
         }
     }
 
     private void respondFound(Pull pull, long from, long max) {
         Found found = find(pull, from, max);
         long next = found.read.nextOffset();
-        sessions.redelivery()
-                .delivered(pull.header().consumerGroup(), pull.queueName(), from, next);
+        sessions.redelivery().delivered(pull.header().consumerGroup(), pull.queueKey(), from, next);
         if (found.read.count() > 0) {
             String topic = pull.header().topic();
             Traffic traffic = context.traffic();
@@ -381,27 +401,28 @@ public final class PullProcessor {
     }
 
     /**
-     * Lets a pull wait for messages from an offset on.
+     * Holds a pull until a message arrives at the given offset.
      *
-     * @return false when it has to be answered
+     * @return false if it cannot be held and the caller must respond now
      */
     private boolean hold(Pull pull, long offset) {
         if (!held.hold(new Held(pull.held(), offset))) {
             return false;
         }
         if (pull.queue().nextOffset() > offset) {
-            // It came between the look at the queue and the hold, and may have woken nobody.
-            arrived(pull.queueName());
+            // A message arrived between the queue check and the hold, so its wake-up may have
+            // missed this pull.
+            arrived(pull.queueKey());
         }
         return true;
     }
 
-    private void giveUp(Held over) {
-        nothing(over.pull(), over.offset());
+    private void timeOut(Held expired) {
+        respondEmpty(expired.pull(), expired.offset());
     }
 
-    /** Nothing is there that it wants, and it waits no longer. */
-    private void nothing(Pull pull, long offset) {
+    /** Responds to a pull that has found no matching message and cannot wait any longer. */
+    private void respondEmpty(Pull pull, long offset) {
         respond(
                 pull,
                 offset == pull.header().queueOffset()
@@ -438,10 +459,10 @@ public final class PullProcessor {
                 pull.channel()
                         .flow()
                         .responseBytes(Math.clamp(pull.header().maxMsgBytes(), 1, BODY_BYTES_MAX));
-        long expected = Math.min(messages, max - from) * FIRST_BYTES;
+        long expected = Math.min(messages, max - from) * MESSAGE_BYTES_ESTIMATE;
         ByteBuf body =
                 PooledByteBufAllocator.DEFAULT.directBuffer(
-                        (int) Math.min(expected, FIRST_BYTES_MAX));
+                        (int) Math.min(expected, INITIAL_BUFFER_BYTES_MAX));
         boolean isDone = false;
         try {
             QueueRead read =
@@ -472,7 +493,8 @@ public final class PullProcessor {
     private static void append(ByteBuf body, ByteBuffer message) {
         int length = body.writerIndex() + message.remaining();
         if (length > BODY_BYTES_MAX) {
-            // The allocator would round up to twice as much.
+            // Set the exact capacity, because the allocator would round up to as much as twice the
+            // size.
             body.capacity(length);
         }
         body.writeBytes(message);

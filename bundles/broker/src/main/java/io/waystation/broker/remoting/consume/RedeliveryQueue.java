@@ -20,7 +20,10 @@ final class RedeliveryQueue {
     private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
     private static final int IN_FLIGHT_MAX = 4_096;
 
-    /** Further deliveries are dropped here; the group reports them again a few seconds later. */
+    /**
+     * The queue's capacity. Excess deliveries are dropped, and the engine reports them again a few
+     * seconds later.
+     */
     private static final int QUEUED_MAX = 200_000;
 
     private final SequencedSet<PopExpired> queued = new LinkedHashSet<>();
@@ -34,7 +37,11 @@ final class RedeliveryQueue {
         }
     }
 
-    /** Starts a worker, by an action that returns whether it did, if one is needed. */
+    /**
+     * Starts a worker if there is work and none is running.
+     *
+     * @param start starts the worker and returns whether it succeeded
+     */
     synchronized void ensureWorker(BooleanSupplier start) {
         if (!hasWorker && isReady()) {
             hasWorker = start.getAsBoolean();
@@ -53,7 +60,7 @@ final class RedeliveryQueue {
         }
     }
 
-    /** Idempotent. */
+    /** Marks a redelivery as no longer in flight. Idempotent. */
     synchronized void finished(PopReceipt receipt) {
         inFlightBytes -= Objects.requireNonNullElse(inFlight.remove(receipt), 0);
     }

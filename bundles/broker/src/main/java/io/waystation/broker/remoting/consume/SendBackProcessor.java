@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Takes messages that a consumer could not deal with: they go to the group's retry topic after a
- * while, and past the group's limit to its dead letters. On readers' threads.
+ * Handles messages that a consumer failed to process and sent back. They go to the consumer group's
+ * retry topic after a delay or, after the group's retry limit, to its dead-letter topic. Runs on
+ * reader threads.
  */
 public final class SendBackProcessor {
     private static final int FIRST_LEVEL = 3;
@@ -57,7 +58,7 @@ public final class SendBackProcessor {
                                     ByteBuffer copy = ByteBuffer.allocate(message.remaining());
                                     copy.put(message.duplicate()).flip();
                                     StoredMessage stored = new StoredMessage().wrap(copy, 0);
-                                    if (isOf(header.originTopic(), stored)) {
+                                    if (belongsTo(header.originTopic(), stored)) {
                                         command[0] = command(channel, request, header, stored);
                                     }
                                     return true;
@@ -73,8 +74,11 @@ public final class SendBackProcessor {
         }
     }
 
-    /** A consumer may read its topic, not what lies beside it in the log. */
-    private static boolean isOf(@Nullable String topic, StoredMessage stored) {
+    /**
+     * Returns whether a message belongs to the topic named in the request. This keeps a consumer
+     * from reading other topics by log position.
+     */
+    private static boolean belongsTo(@Nullable String topic, StoredMessage stored) {
         return topic == null
                 || topic.equals(stored.topic())
                 || topic.equals(stored.property(PropertyName.RETRY_TOPIC));
@@ -103,7 +107,10 @@ public final class SendBackProcessor {
         return new Retry(channel, request, topic, queueId, draft);
     }
 
-    /** The more often it was tried, the later it comes again, unless the consumer says when. */
+    /**
+     * Returns the time of the retry. The delay grows with each attempt, unless the consumer
+     * specifies a delay level.
+     */
     private long deliverAtMs(SendBackRequestHeader header, StoredMessage stored) {
         int level =
                 header.delayLevel() > 0

@@ -8,18 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Requests by POP of members whose zone is not served. They are told that there is nothing, when
- * their time is over or their turn comes, and ask again. Thread-safe.
+ * Holds the POP requests of consumers whose zone is not being served. Each gets an empty response
+ * when it times out or its zone becomes active, and the client then polls again. Thread-safe.
  */
 final class StandbyPops {
     private static final int POPS_MAX = 100_000;
 
     private final NodeClock clock;
 
-    /** Under the lock of this. */
+    /** The held requests. Guarded by this object's monitor. */
     private final List<Waiting> all = new ArrayList<>();
 
-    private record Waiting(PendingPop pop, long untilNs) {}
+    private record Waiting(PendingPop pop, long deadlineNs) {}
 
     StandbyPops(NodeClock clock) {
         this.clock = clock;
@@ -38,22 +38,25 @@ final class StandbyPops {
         }
     }
 
-    /** To be called often. */
-    void look() {
+    /**
+     * Completes the requests that have timed out or whose zone is now being served. Must be called
+     * periodically.
+     */
+    void poll() {
         long nowNs = clock.monotonicNs();
-        answer(each -> each.untilNs - nowNs <= 0 || !each.pop.isKeptOut());
+        complete(each -> each.deadlineNs - nowNs <= 0 || !each.pop.isStandby());
     }
 
-    /** Nobody waits any longer. */
+    /** Completes all held requests. */
     void close() {
-        answer(each -> true);
+        complete(each -> true);
     }
 
-    private void answer(Predicate<Waiting> which) {
-        List<Waiting> over = new ArrayList<>();
+    private void complete(Predicate<Waiting> condition) {
+        List<Waiting> completed = new ArrayList<>();
         synchronized (this) {
-            all.removeIf(each -> which.test(each) && over.add(each));
+            all.removeIf(each -> condition.test(each) && completed.add(each));
         }
-        over.forEach(each -> each.pop.nothing(false));
+        completed.forEach(each -> each.pop.nothing(false));
     }
 }

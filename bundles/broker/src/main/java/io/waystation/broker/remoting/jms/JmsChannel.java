@@ -5,9 +5,9 @@ import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.net.RemotingChannel;
 
-/** A client's socket as the JMS service sees it. Thread-safe. */
+/** Adapts a client's socket to the JMS service's {@link ClientLink}. Thread-safe. */
 final class JmsChannel implements ClientLink {
-    /** With this much in unanswered requests, the socket is not read. */
+    /** The total size of in-flight requests above which reading from the socket is paused. */
     private static final long PAUSE_BYTES = 4 << 20;
 
     private final RemotingChannel channel;
@@ -30,7 +30,10 @@ final class JmsChannel implements ClientLink {
         return link;
     }
 
-    /** Counts a request, or with a negative size its response, and applies back pressure. */
+    /**
+     * Adds the size of a request to the in-flight total, and applies back pressure. A negative size
+     * accounts for a completed request.
+     */
     synchronized void addUnanswered(long bytes) {
         channel.flow().addRequestBytes(bytes);
         unansweredBytes += bytes;

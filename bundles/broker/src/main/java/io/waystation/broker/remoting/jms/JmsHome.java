@@ -20,12 +20,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this group is the JMS home, and publishes the route by which clients find it.
+ * Decides whether this group is the JMS home group, which stores all JMS state, and publishes the
+ * route by which clients find it.
  *
- * <p>A group that stores JMS state is the home for good. Until one does, the group that the
- * controller has recorded offers itself. A mirror or a restored backup may bring state into another
- * group, so it accepts the first request only while it sees a master of every other group and none
- * of them offers the route.
+ * <p>A group that stores JMS state remains the home permanently. Until one does, the group that the
+ * controller has recorded publishes the route as a candidate. A mirror or a restored backup may
+ * bring state into another group, so the candidate accepts its first request only while every other
+ * group has a master and none of them publishes the route.
  */
 public final class JmsHome {
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -99,17 +100,20 @@ public final class JmsHome {
     }
 
     private void publish(Term term) {
-        TopicRoute wanted = hasState.getAsBoolean() ? ESTABLISHED : isCandidate() ? OFFERED : null;
-        if (wanted != null && !wanted.equals(published)) {
-            routes.publishTopics(self, term, List.of(wanted));
-        } else if (wanted == null && routes.queues(JmsProtocol.HOME_TOPIC).containsKey(self)) {
+        TopicRoute desired = hasState.getAsBoolean() ? ESTABLISHED : isCandidate() ? OFFERED : null;
+        if (desired != null && !desired.equals(published)) {
+            routes.publishTopics(self, term, List.of(desired));
+        } else if (desired == null && routes.queues(JmsProtocol.HOME_TOPIC).containsKey(self)) {
             routes.withdrawTopics(self, term, List.of(JmsProtocol.HOME_TOPIC));
         }
-        published = wanted;
+        published = desired;
         nextCheck = executor.schedule(CHECK_INTERVAL_NS, () -> publish(term));
     }
 
-    /** Where nodes disagree about the first group, the lowest name wins. */
+    /**
+     * Returns whether this group should offer the JMS route. If nodes disagree about which group is
+     * first, the lowest name wins.
+     */
     private boolean isCandidate() {
         return isFirst()
                 && rivals().noneMatch(

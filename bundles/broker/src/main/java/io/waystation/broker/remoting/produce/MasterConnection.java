@@ -9,17 +9,20 @@ import io.waystation.wire.net.RemotingClient;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The connection of a replica to its group's master, wherever that is now. Requests leave in the
- * order in which they come. Any thread; does not block.
+ * A replica's connection to the current master of its group. Requests are sent in submission order.
+ * Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what is left over cannot fail
+@SuppressWarnings("FutureReturnValueIgnored") // the ignored futures cannot fail
 final class MasterConnection implements AutoCloseable {
     private static final int CONNECT_MS_MAX = 1_000;
 
     private final RemotingClient client;
     private String address = "";
 
-    /** What waits for it hangs on it, one after the other. */
+    /**
+     * The connection future. Each request is chained onto the previous one, which preserves their
+     * order while connecting.
+     */
     private CompletableFuture<RemotingChannel> opened =
             CompletableFuture.failedFuture(new IllegalStateException("not opened"));
 
@@ -29,9 +32,10 @@ final class MasterConnection implements AutoCloseable {
     }
 
     /**
-     * As {@link RemotingChannel#call}; a one-way request is answered when it is sent.
+     * Sends a request like {@link RemotingChannel#call}, connecting first if necessary. A one-way
+     * request completes as soon as it is sent.
      *
-     * @param master {@code host:port}
+     * @param master the master's {@code host:port}
      */
     synchronized CompletableFuture<RemotingCommand> call(
             String master, RemotingCommand request, long timeoutMs) {
@@ -39,26 +43,26 @@ final class MasterConnection implements AutoCloseable {
             address = master;
             opened = client.connect(Addresses.parse(master), CONNECT_MS_MAX);
         }
-        CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
+        CompletableFuture<RemotingCommand> result = new CompletableFuture<>();
         opened =
                 opened.whenComplete(
                         (channel, failure) -> {
                             if (failure == null) {
                                 send(channel, request, timeoutMs)
                                         .whenComplete(
-                                                (response, lost) -> {
-                                                    if (lost == null) {
-                                                        answer.complete(response);
+                                                (response, error) -> {
+                                                    if (error == null) {
+                                                        result.complete(response);
                                                     } else {
-                                                        answer.completeExceptionally(lost);
+                                                        result.completeExceptionally(error);
                                                     }
                                                 });
                             } else {
                                 request.release();
-                                answer.completeExceptionally(failure);
+                                result.completeExceptionally(failure);
                             }
                         });
-        return answer;
+        return result;
     }
 
     private boolean isBroken() {

@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** A send that waits for its answer; holds the request's body until then. */
+/** An in-flight send. It retains the request's buffer until the response is sent. */
 final class PendingSend extends SendCommand {
     private final Origin origin;
     private final long sinceNs;
     private final int retainedBytes;
 
     /**
-     * Whom to answer.
+     * The request and the connection to respond on.
      *
-     * @param uniqueKey the client's id of the message; null in a batch
-     * @param recallHandle by which a message that waits for its time is recalled; else null
+     * @param uniqueKey the client-assigned message id; null for a batch
+     * @param recallHandle the handle for recalling a scheduled message; null for other messages
      */
     record Origin(
             RemotingChannel channel,

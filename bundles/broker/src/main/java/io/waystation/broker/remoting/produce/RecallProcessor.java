@@ -12,7 +12,7 @@ import io.waystation.wire.header.RecallRequestHeader;
 import io.waystation.wire.message.RecallHandle;
 import io.waystation.wire.net.RemotingChannel;
 
-/** Takes back messages that wait for their time. On I/O threads. */
+/** Handles requests to recall scheduled messages before they are due. Runs on I/O threads. */
 public final class RecallProcessor {
     private final BrokerContext context;
 

@@ -15,9 +15,9 @@ import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.net.RemotingChannel;
 
 /**
- * Passes the answer to a request on to whoever sent the request, if it is connected here. Answers
- * are not stored: who has asked waits for a few seconds, and asks again or gives up. On I/O
- * threads.
+ * Implements request-reply messaging by forwarding a reply to the requester, if it is connected to
+ * this broker. Replies are not stored: the requester waits a few seconds and then retries or gives
+ * up. Runs on I/O threads.
  */
 public final class ReplyProcessor {
     private static final long TIMEOUT_MS = 3_000;
@@ -45,14 +45,14 @@ public final class ReplyProcessor {
                 requester
                         .call(pushed(channel, request, header), TIMEOUT_MS)
                         .whenComplete(
-                                (answer, failure) -> {
-                                    boolean isTaken =
+                                (response, failure) -> {
+                                    boolean isAccepted =
                                             failure == null
-                                                    && answer.code() == ResponseCode.SUCCESS;
+                                                    && response.code() == ResponseCode.SUCCESS;
                                     if (failure == null) {
-                                        answer.release();
+                                        response.release();
                                     }
-                                    if (isTaken) {
+                                    if (isAccepted) {
                                         channel.respond(
                                                 SendResponseHeader.write(
                                                         request.response(ResponseCode.SUCCESS),
@@ -94,10 +94,11 @@ public final class ReplyProcessor {
                 .withBody(request.bodyBytes());
     }
 
-    private static void refuse(RemotingChannel channel, RemotingCommand request, String why) {
+    private static void refuse(RemotingChannel channel, RemotingCommand request, String reason) {
         channel.respond(
                 SendResponseHeader.writeRefused(
                         request.response(
-                                ResponseCode.SYSTEM_ERROR, "failed to deliver the reply: " + why)));
+                                ResponseCode.SYSTEM_ERROR,
+                                "failed to deliver the reply: " + reason)));
     }
 }

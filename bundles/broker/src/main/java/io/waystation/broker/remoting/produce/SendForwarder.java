@@ -28,23 +28,29 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Passes sends on to the group's master that come to this replica, which was master when their
- * clients last asked: RocketMQ's ask every 30 seconds only. While another is being elected they
- * wait. Any thread; does not block.
+ * Forwards sends to the group's master when they reach a former master. This happens because
+ * RocketMQ's clients refresh their routes only every 30 seconds. During an election, sends wait for
+ * the new master. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // each answers its request, whatever becomes of it
+@SuppressWarnings("FutureReturnValueIgnored") // each callback responds to its request on success
+// and failure
 public final class SendForwarder implements AutoCloseable {
-    /** More than an election takes, and less than RocketMQ's clients wait. */
+    /**
+     * How long a send waits for a master: longer than an election, and shorter than the timeout of
+     * RocketMQ's clients.
+     */
     private static final long WAIT_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** As long as RocketMQ's clients wait. */
-    private static final long ANSWER_MS_MAX = 3_000;
+    /**
+     * The timeout for the master's response, which equals the send timeout of RocketMQ's clients.
+     */
+    private static final long RESPONSE_TIMEOUT_MS = 3_000;
 
     private static final long BYTES_MAX = 64 << 20;
 
-    /** Of a request without a body. */
+    /** The estimated memory use of a request, excluding its body. */
     private static final int REQUEST_BYTES = 1_024;
 
     private final BrokerOptions options;
@@ -54,22 +60,22 @@ public final class SendForwarder implements AutoCloseable {
     private final SerialExecutor timers;
     private final MasterConnection connection;
     private final AtomicLong bytes = new AtomicLong();
-    private final Set<Sending> sendings = ConcurrentHashMap.newKeySet();
+    private final Set<ForwardedSend> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** A class, so that each is only itself. */
-    private static final class Sending {
+    /** A send that is being forwarded. It is not a record, because it must compare by identity. */
+    private static final class ForwardedSend {
         final RemotingChannel from;
         final RemotingCommand request;
         final int opaque;
         final int bytes;
-        final long untilNs;
+        final long deadlineNs;
 
-        Sending(RemotingChannel from, RemotingCommand request, long untilNs) {
+        ForwardedSend(RemotingChannel from, RemotingCommand request, long deadlineNs) {
             this.from = from;
             this.request = request;
             this.opaque = request.opaque();
             this.bytes = REQUEST_BYTES + request.bodyLength();
-            this.untilNs = untilNs;
+            this.deadlineNs = deadlineNs;
         }
     }
 
@@ -88,16 +94,16 @@ public final class SendForwarder implements AutoCloseable {
         connection = new MasterConnection(client);
     }
 
-    /** Whether this replica is master and is not handing that role over. */
+    /** Returns whether this replica is the master and no handover is in progress. */
     boolean isServedHere() {
         return engine.isMaster() && !engine.isHandingOver();
     }
 
     /**
-     * Takes a send over.
+     * Forwards a send to the master and relays the response.
      *
-     * @return false when it is for the master alone, no other replica is known, or too much waits:
-     *     then nothing has happened
+     * @return false, without any effect, if the send must not be forwarded, no other replica is
+     *     known, or too many bytes are in flight
      */
     boolean forward(RemotingChannel from, RemotingCommand request) {
         if (SendRequestHeader.FOR_MASTER.equals(request.remark())
@@ -105,11 +111,11 @@ public final class SendForwarder implements AutoCloseable {
                 || bytes.get() > BYTES_MAX) {
             return false;
         }
-        Sending sending = new Sending(from, request, clock.monotonicNs() + WAIT_NS_MAX);
-        bytes.addAndGet(sending.bytes);
+        ForwardedSend send = new ForwardedSend(from, request, clock.monotonicNs() + WAIT_NS_MAX);
+        bytes.addAndGet(send.bytes);
         request.retain().withRemark(SendRequestHeader.FOR_MASTER);
-        sendings.add(sending);
-        pass(sending);
+        inFlight.add(send);
+        attempt(send);
         return true;
     }
 
@@ -118,7 +124,7 @@ public final class SendForwarder implements AutoCloseable {
                 .filter(replica -> !replica.node().equals(options.node()));
     }
 
-    private void pass(Sending sending) {
+    private void attempt(ForwardedSend send) {
         String master =
                 others().filter(replica -> replica.brokerId() == BrokerOptions.Replicas.MASTER_ID)
                         .map(BrokerRoute::address)
@@ -129,45 +135,48 @@ public final class SendForwarder implements AutoCloseable {
                     engine.site().isStandby()
                             ? engine.site().refusal()
                             : "the group has no master now";
-            again(sending, refused(sending, Reason.NOT_MASTER, reason));
+            retryOrFail(send, refused(send, Reason.NOT_MASTER, reason));
             return;
         }
         connection
-                .call(master, sending.request.retain(), ANSWER_MS_MAX)
+                .call(master, send.request.retain(), RESPONSE_TIMEOUT_MS)
                 .whenComplete(
                         (response, failure) -> {
-                            RemotingCommand answer =
-                                    response == null ? failed(sending, master, failure) : response;
-                            if (answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
-                                again(sending, answer);
+                            RemotingCommand result =
+                                    response == null ? failed(send, master, failure) : response;
+                            if (result.code() == ResponseCode.SERVICE_NOT_AVAILABLE) {
+                                retryOrFail(send, result);
                             } else {
-                                answer(sending, answer);
+                                respond(send, result);
                             }
                         });
     }
 
-    /** Tries again, unless it is time to give this answer, or its client finds the master here. */
-    private void again(Sending sending, RemotingCommand otherwise) {
-        if (clock.monotonicNs() - sending.untilNs >= 0 || isServedHere()) {
-            answer(sending, otherwise);
+    /**
+     * Schedules another attempt. Responds with the given failure instead if the deadline has
+     * passed, or if this replica is master again and can serve the client's retry.
+     */
+    private void retryOrFail(ForwardedSend send, RemotingCommand failure) {
+        if (clock.monotonicNs() - send.deadlineNs >= 0 || isServedHere()) {
+            respond(send, failure);
         } else {
-            otherwise.release();
-            timers.schedule(LOOK_AGAIN_NS, () -> pass(sending));
+            failure.release();
+            timers.schedule(RETRY_DELAY_NS, () -> attempt(send));
         }
     }
 
-    private void answer(Sending sending, RemotingCommand answer) {
-        if (sendings.remove(sending)) {
-            bytes.addAndGet(-sending.bytes);
-            sending.request.release();
-            sending.from.respond(answer.withOpaque(sending.opaque));
+    private void respond(ForwardedSend send, RemotingCommand result) {
+        if (inFlight.remove(send)) {
+            bytes.addAndGet(-send.bytes);
+            send.request.release();
+            send.from.respond(result.withOpaque(send.opaque));
         } else {
-            answer.release();
+            result.release();
         }
     }
 
     private static RemotingCommand failed(
-            Sending sending, String master, @Nullable Throwable failure) {
+            ForwardedSend send, String master, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         Reason reason =
                 switch (cause instanceof CallException call ? call.reason() : null) {
@@ -177,19 +186,19 @@ public final class SendForwarder implements AutoCloseable {
                     case null -> Reason.IN_DOUBT;
                 };
         return refused(
-                sending, reason, "forwarding to the master %s failed: %s".formatted(master, cause));
+                send, reason, "forwarding to the master %s failed: %s".formatted(master, cause));
     }
 
-    private static RemotingCommand refused(Sending sending, Reason reason, String text) {
+    private static RemotingCommand refused(ForwardedSend send, Reason reason, String text) {
         return SendResponseHeader.writeRefused(
-                Refusals.response(sending.request, new Refusal(reason, text)));
+                Refusals.response(send.request, new Refusal(reason, text)));
     }
 
     @Override
     public void close() {
         connection.close();
-        for (Sending sending : List.copyOf(sendings)) {
-            answer(sending, refused(sending, Reason.STOPPED, "the broker is stopping"));
+        for (ForwardedSend send : List.copyOf(inFlight)) {
+            respond(send, refused(send, Reason.STOPPED, "the broker is stopping"));
         }
     }
 }

@@ -35,30 +35,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 
 /**
- * Takes sends: checks what can be checked without the group's state, and hands them to the engine.
- * On I/O threads.
+ * Validates sends as far as possible without the group's state, and submits them to the engine.
+ * Runs on I/O threads.
  */
 public final class SendProcessor {
 
     private static final int CRC_MASK = 0x7FFF_FFFF;
     private static final int BATCH_MESSAGES_MAX = 16_384;
 
-    /** How long a lock is good for; it is renewed every 20 s. */
+    /** The lifetime of a queue lock. Clients renew their locks every 20 s. */
     private static final long LOCK_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final BrokerContext context;
     private final Sessions sessions;
-    private final SendDeduplicator resends;
+    private final SendDeduplicator deduplicator;
     private final SendForwarder forwarder;
 
     public SendProcessor(
             BrokerContext context,
             Sessions sessions,
-            SendDeduplicator resends,
+            SendDeduplicator deduplicator,
             SendForwarder forwarder) {
         this.context = context;
         this.sessions = sessions;
-        this.resends = resends;
+        this.deduplicator = deduplicator;
         this.forwarder = forwarder;
     }
 
@@ -66,14 +66,15 @@ public final class SendProcessor {
         try {
             SendRequestHeader header = SendRequestHeader.decode(request);
             if (!forwarder.isServedHere()
-                    && !isAnsweredLater(channel, header)
+                    && !needsDirectConnection(channel, header)
                     && forwarder.forward(channel, request)) {
                 return;
             }
             PendingSend pending = accept(channel, request, header);
-            // A fenced site's log holds messages that the failover has discarded.
+            // Skip deduplication at a fenced site, because its log holds messages that the failover
+            // has discarded.
             if (context.engine().site().fence().readObstacle() == null
-                    && resends.respondIfDuplicate(
+                    && deduplicator.respondIfDuplicate(
                             channel, request, header, pending::respondRefused)) {
                 return;
             }
@@ -86,8 +87,12 @@ public final class SendProcessor {
         }
     }
 
-    /** Whether the master will ask or tell its sender something, who has to be known to it. */
-    private static boolean isAnsweredLater(RemotingChannel channel, SendRequestHeader header) {
+    /**
+     * Returns whether the master will later contact the sender, for a transaction check or a reply.
+     * Such a send needs a direct connection and cannot be forwarded.
+     */
+    private static boolean needsDirectConnection(
+            RemotingChannel channel, SendRequestHeader header) {
         PropertyScan scan = ClientSession.of(channel).scan().scan(header.properties());
         return isHalf(header, scan) || scan.replyTo() != null;
     }
@@ -106,7 +111,7 @@ public final class SendProcessor {
                             + " allowed by broker.message.bytesMax");
         }
         ClientSession session = ClientSession.of(channel);
-        sessions.sends(channel, session, header.producerGroup());
+        sessions.registerSender(channel, session, header.producerGroup());
         if (header.batch()) {
             return new PendingSend(
                     origin(channel, request, topic, DeliveryTime.NOW, null),
@@ -114,10 +119,10 @@ public final class SendProcessor {
                     header,
                     batch(request, header, session));
         }
-        return one(channel, request, header, session);
+        return acceptSingle(channel, request, header, session);
     }
 
-    private PendingSend one(
+    private PendingSend acceptSingle(
             RemotingChannel channel,
             RemotingCommand request,
             SendRequestHeader header,
@@ -139,7 +144,7 @@ public final class SendProcessor {
         }
         ByteBuffer properties = header.properties();
         if (half != null) {
-            properties = ofHalf(properties, half);
+            properties = committedProperties(properties, half);
             scan.scan(properties);
         }
         MessageDraft draft =
@@ -247,8 +252,8 @@ public final class SendProcessor {
         }
     }
 
-    /** As it is to be seen when the transaction is committed. */
-    private static ByteBuffer ofHalf(ByteBuffer properties, MessageDraft.Half half) {
+    /** Returns a half message's properties as consumers will see them after the commit. */
+    private static ByteBuffer committedProperties(ByteBuffer properties, MessageDraft.Half half) {
         return new PropertiesWriter()
                 .load(properties)
                 .remove(PropertyName.TRANSACTION_PREPARED)
@@ -270,7 +275,10 @@ public final class SendProcessor {
         }
     }
 
-    /** A consumer sends a message back by itself: past its limit it goes to the dead letters. */
+    /**
+     * Returns the target of a message that a consumer sends directly to its retry topic. After the
+     * retry limit, this is the dead-letter topic.
+     */
     private String retryTarget(String topic, SendRequestHeader header) {
         String group = Names.groupOfRetryTopic(topic);
         ConsumerGroupSettings settings = context.view().group(group);
@@ -282,7 +290,10 @@ public final class SendProcessor {
         return isDead ? Names.deadLetterTopic(group) : topic;
     }
 
-    /** Consumers in order try again by themselves, and send back only what they give up. */
+    /**
+     * Returns whether a group consumes in order. Such consumers retry locally, and send back only
+     * the messages that they have given up on.
+     */
     private boolean isOrderly(String group) {
         ConsumerSession session = sessions.consumers(group);
         return session != null && session.hasLockedSince(context.clock().monotonicNs() - LOCK_NS);
@@ -294,11 +305,14 @@ public final class SendProcessor {
         return (int) crc.getValue() & CRC_MASK;
     }
 
-    private static WireException illegal(String what) {
-        return new WireException(ResponseCode.MESSAGE_ILLEGAL, what);
+    private static WireException illegal(String message) {
+        return new WireException(ResponseCode.MESSAGE_ILLEGAL, message);
     }
 
-    /** Where a send asks the group to choose: any number below 0. */
+    /**
+     * Returns the requested queue id, or {@link SendCommand#ANY_QUEUE} if it is negative, which
+     * lets the broker choose.
+     */
     static int queueId(SendRequestHeader header) {
         return header.queueId() < 0 ? SendCommand.ANY_QUEUE : header.queueId();
     }

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 
 /**
- * Ends transactions as producers say, on I/O threads; asks them when they do not, on the group's.
+ * Handles producers' commit and rollback requests on I/O threads, and sends transaction checks on
+ * the group's executor when an outcome is missing.
  */
 public final class TransactionProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionProcessor.class);
@@ -42,7 +43,7 @@ public final class TransactionProcessor {
         EndTransactionRequestHeader header = EndTransactionRequestHeader.decode(request);
         int outcome = header.commitOrRollback();
         if (outcome == SysFlag.TRANSACTION_NONE) {
-            // It does not know yet: it is asked again.
+            // The producer does not know the outcome yet, so it will be checked again later.
             channel.respond(request.response(ResponseCode.SUCCESS));
             return;
         }
@@ -66,13 +67,19 @@ public final class TransactionProcessor {
                         new End(channel, request, header.producerGroup()));
     }
 
-    /** Clients return the half message's unique key as message id, transaction id or both. */
+    /**
+     * Returns whether a request refers to the given half message. Clients send its unique key as
+     * message id, transaction id or both.
+     */
     private static boolean identifies(EndTransactionRequestHeader header, ByteBuffer half) {
         String key = new StoredMessage().wrap(half, 0).property(PropertyName.UNIQ_KEY);
         return key == null || key.equals(header.messageId()) || key.equals(header.transactionId());
     }
 
-    /** Producers send this one-way: what became of it is said in the log. */
+    /**
+     * Responds to an end-transaction request. Producers usually send it one-way, so a refusal is
+     * also logged.
+     */
     private record End(RemotingChannel channel, RemotingCommand request, String producerGroup)
             implements Completion {
         @Override
@@ -92,8 +99,8 @@ public final class TransactionProcessor {
         }
     }
 
-    /** Asks one member of the producer group, whichever it is. */
-    public void ask(TransactionCheck check) {
+    /** Sends a transaction check to any connected member of the producer group. */
+    public void sendCheck(TransactionCheck check) {
         RemotingChannel producer = sessions.producer(check.producerGroup());
         if (producer == null) {
             return;

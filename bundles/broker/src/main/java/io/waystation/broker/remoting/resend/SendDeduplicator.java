@@ -27,16 +27,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives a send that is repeated after an election its first result: the previous master may have
- * stored it without responding. The unique key alone proves nothing, because RocketMQ's client
- * keeps it when an application reuses a message object. Delayed and half messages are never
- * duplicates. Thread-safe.
+ * Deduplicates sends that producers retry after an election, because the previous master may have
+ * stored them without responding. A duplicate gets the original's result. The whole message is
+ * compared, because RocketMQ's client keeps the unique key when an application reuses a message
+ * object. Delayed and half messages are never treated as duplicates. Thread-safe.
  */
 public final class SendDeduplicator {
     /** Maximum age of the original, relative to the previous master's last record. */
     private static final long AGE_MS_MAX = TimeUnit.SECONDS.toMillis(10);
 
-    /** How long after the election sends are checked. */
+    /** The time after an election during which sends are checked for duplicates. */
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(60);
 
     /** Bounds the work for a producer that sends every message with the same key. */
@@ -59,7 +59,7 @@ public final class SendDeduplicator {
         this.clock = clock;
     }
 
-    /** Opens the window; call when this node becomes master, before it writes. */
+    /** Starts the deduplication window. Call when this node becomes master, before it writes. */
     public void elected() {
         election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
     }
@@ -138,8 +138,8 @@ public final class SendDeduplicator {
     }
 
     /**
-     * Returns the ids of the leading messages that the queue holds at consecutive offsets: a
-     * response names only the first offset of a batch.
+     * Returns the ids of the leading messages that the queue holds at consecutive offsets. They
+     * must be consecutive because a response carries only the first offset of a batch.
      */
     private List<String> identicalIds(
             TopicSettings topic, Location first, List<SentMessage> messages) {

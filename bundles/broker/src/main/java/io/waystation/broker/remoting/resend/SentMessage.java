@@ -74,7 +74,10 @@ record SentMessage(
         return properties.equals(storedProperties);
     }
 
-    /** The stored message may be the delivery of a much earlier send. */
+    /**
+     * Returns whether the message has a delay. Such a message is never a duplicate, because the
+     * stored copy may be the delivery of a much earlier send.
+     */
     private boolean isDelayed() {
         return Stream.of(
                         PropertyName.DELAY,

@@ -9,16 +9,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Starts running broadcasting consumers at the first message of an added queue. They keep their own
- * offsets, and would start at the end that the queue has when they notice it. Used on the group's
- * executor.
+ * Makes running broadcasting consumers start at the first message of a newly added queue. They keep
+ * their own offsets, and would otherwise start at the end of the queue when they discover it.
+ * Confined to the group's executor.
  */
 public final class AddedQueues {
     private final GroupEngine engine;
     private final Sessions sessions;
     private final NodeClock clock;
 
-    /** By topic number, the most read queues seen: consumers have offsets in those. */
+    /**
+     * The highest read queue count seen for each topic number. Consumers already have offsets in
+     * those queues.
+     */
     private final Map<Integer, Integer> knownQueues = new HashMap<>();
 
     AddedQueues(GroupEngine engine, Sessions sessions, NodeClock clock) {
@@ -30,7 +33,10 @@ public final class AddedQueues {
                 .forEach(topic -> knownQueues.put(topic.number(), topic.readQueues()));
     }
 
-    /** Must be called before the new routes are published. */
+    /**
+     * Registers an offset reset for each added queue. Must be called before the new routes are
+     * published.
+     */
     public void topicsChanged(
             Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
         for (TopicSettings topic : changed) {

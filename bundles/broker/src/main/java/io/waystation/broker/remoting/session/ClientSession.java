@@ -6,7 +6,10 @@ import io.waystation.wire.net.RemotingChannel;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** What belongs to one connection. The scan is for its I/O thread alone. */
+/**
+ * The per-connection state of a client. The property scan is confined to the connection's I/O
+ * thread.
+ */
 public final class ClientSession {
     private final ByteBuffer bornHost;
     private final PropertyScan scan = new PropertyScan();
@@ -21,7 +24,10 @@ public final class ClientSession {
                         .flip();
     }
 
-    /** The session of this connection; made when it is first asked for, on its I/O thread. */
+    /**
+     * Returns a connection's session, creating it on first use. Call on the connection's I/O
+     * thread.
+     */
     public static ClientSession of(RemotingChannel channel) {
         ClientSession session = channel.attribute(ClientSession.class);
         if (session == null) {
@@ -31,12 +37,15 @@ public final class ClientSession {
         return session;
     }
 
-    /** Address and port as messages carry them; shared, not to be moved. */
+    /**
+     * Returns the client's address and port in the message encoding. The buffer is shared, so its
+     * position must not be changed.
+     */
     public ByteBuffer bornHost() {
         return bornHost;
     }
 
-    /** The producer group of its last send. */
+    /** Returns the producer group of the connection's last send. */
     String producerGroup() {
         return producerGroup;
     }

@@ -18,14 +18,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * A consumer group as its members announce it: who they are and what they subscribe to.
- * Thread-safe.
- */
+/** The members and subscriptions of a consumer group, as reported in heartbeats. Thread-safe. */
 public final class ConsumerSession {
     private final Map<String, Member> members = new TreeMap<>();
     private final Map<String, Set<String>> topicsOfMembers = new HashMap<>();
-    private final StandbyConsumers keptOut = new StandbyConsumers();
+    private final StandbyConsumers standby = new StandbyConsumers();
     private volatile Map<String, Subscription> subscriptions = Map.of();
     private volatile ConsumerData data;
     private volatile long lockedNs;
@@ -33,16 +30,17 @@ public final class ConsumerSession {
     private volatile @Nullable String servedZone;
 
     /**
-     * What the group wants of a topic.
+     * The group's subscription to a topic.
      *
-     * @param filter null when the expression cannot be understood
+     * @param filter null if the expression is invalid
      */
     public record Subscription(SubscriptionData data, @Nullable MessageFilter filter) {
         static Subscription of(SubscriptionData data) {
             try {
                 return new Subscription(data, MessageFilter.of(data));
             } catch (WireException e) {
-                // The member's other groups and topics are not to suffer; its pulls will hear it.
+                // Do not fail the heartbeat, which covers other groups and topics too. Pulls on
+                // this topic report the error.
                 return new Subscription(data, null);
             }
         }
@@ -53,10 +51,11 @@ public final class ConsumerSession {
     }
 
     /**
-     * A member's heartbeat.
+     * Registers a member from its heartbeat.
      *
-     * @param keepsSubscriptions whether it leaves them out, so that they stay as they were
-     * @return whether members or subscriptions are other than before
+     * @param keepsSubscriptions true if the heartbeat omits the subscriptions, which then stay
+     *     unchanged
+     * @return whether the members or subscriptions have changed
      */
     synchronized boolean register(
             Member member, ConsumerData announced, boolean keepsSubscriptions) {
@@ -93,13 +92,13 @@ public final class ConsumerSession {
     }
 
     /**
-     * Decides which zone is served, after members or what the rule goes by have changed. Members
-     * may differ in what they subscribe to: that of all counts, so that every broker decides alike,
-     * whoever was heard last.
+     * Recomputes the served zone after the members or the rule's inputs have changed. It uses the
+     * union of all members' topics, so that every broker reaches the same result regardless of
+     * heartbeat order.
      *
-     * @return whether it is another than before
+     * @return whether the served zone has changed
      */
-    synchronized boolean decide(ZoneRule.Situation situation) {
+    synchronized boolean updateServedZone(ZoneRule.Inputs situation) {
         if (topicsOfMembers.size() > members.size()) {
             topicsOfMembers.keySet().retainAll(members.keySet());
         }
@@ -114,45 +113,46 @@ public final class ConsumerSession {
         return !Objects.equals(before, servedZone);
     }
 
-    /** The zone whose members may consume here; null: all may. */
+    /** Returns the zone whose members may consume from this broker, or null if all members may. */
     @Nullable String servedZone() {
         return servedZone;
     }
 
-    /** Who of the other zones has wanted to. */
-    public StandbyConsumers keptOut() {
-        return keptOut;
+    /** Returns the members that tried to consume while their zone was not served. */
+    public StandbyConsumers standby() {
+        return standby;
     }
 
-    /** A member has asked for locks of queues, at a monotonic time. */
+    /** Records that a member requested queue locks at the given monotonic time. */
     public void locked(long timeNs) {
         lockedNs = timeNs;
         hasLocked = true;
     }
 
-    /** Whether members have asked for locks since a monotonic time: they consume in order. */
+    /**
+     * Returns whether any member has requested queue locks since a monotonic time, which indicates
+     * ordered consumption.
+     */
     public boolean hasLockedSince(long timeNs) {
         return hasLocked && lockedNs - timeNs >= 0;
     }
 
-    /**
-     * @return whether it was a member
-     */
+    /** Removes a member and returns whether it was present. */
     synchronized boolean remove(String clientId) {
         return members.remove(clientId) != null;
     }
 
     /**
-     * Removes who was connected there.
+     * Removes the members that use a connection.
      *
-     * @return whether anybody was
+     * @return whether there were any
      */
     synchronized boolean remove(RemotingChannel channel) {
-        keptOut.forget(channel);
+        standby.forget(channel);
         return members.values().removeIf(member -> member.channel() == channel);
     }
 
-    /** Removes who was not heard of since a monotonic time, and gives them. */
+    /** Removes and returns the members whose last heartbeat is older than a monotonic time. */
     synchronized List<Member> removeUnseenSince(long timeNs) {
         List<Member> expired = new ArrayList<>();
         for (Member member : members.values()) {
@@ -164,7 +164,7 @@ public final class ConsumerSession {
         return expired;
     }
 
-    /** In the order of their ids. */
+    /** Returns the members, sorted by client id. */
     public synchronized List<Member> members() {
         return List.copyOf(members.values());
     }
@@ -177,7 +177,7 @@ public final class ConsumerSession {
         return subscriptions.get(topic);
     }
 
-    /** As the member announced it that was heard last. */
+    /** Returns the consumer settings from the most recent heartbeat. */
     public ConsumerData data() {
         return data;
     }

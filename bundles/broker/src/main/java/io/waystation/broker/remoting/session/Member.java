@@ -5,11 +5,12 @@ import io.waystation.wire.net.RemotingChannel;
 import java.util.function.Supplier;
 
 /**
- * A client that is in a group.
+ * A client in a producer or consumer group.
  *
- * @param language see {@link io.waystation.wire.Language}
- * @param seenNs monotonic time of its last heartbeat
- * @param place tells the zone in which it is: another one when an operator says so
+ * @param language the client's implementation language; see {@link io.waystation.wire.Language}
+ * @param seenNs the monotonic time of its last heartbeat
+ * @param zoneSupplier supplies the client's current zone, which changes if an operator remaps its
+ *     network
  */
 public record Member(
         String clientId,
@@ -18,9 +19,9 @@ public record Member(
         int version,
         boolean isOwnClient,
         long seenNs,
-        Supplier<String> place) {
+        Supplier<String> zoneSupplier) {
 
     String zone() {
-        return place.get();
+        return zoneSupplier.get();
     }
 }

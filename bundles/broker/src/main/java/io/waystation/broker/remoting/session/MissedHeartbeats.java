@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Asks members what they subscribe to when they pull by an SQL92 filter newer than they have
- * announced. RocketMQ's clients leave a heartbeat out while another is sent, often in the first
- * second of a consumer's life; until the next one, half a minute later, it would get no messages.
- * Thread-safe.
+ * Queries a member's subscriptions when it pulls with an SQL92 filter that is newer than its last
+ * heartbeat. RocketMQ's clients skip a heartbeat while another is in flight, often in a consumer's
+ * first second. Without the query, the consumer would get no messages until its next heartbeat 30 s
+ * later. Thread-safe.
  */
 public final class MissedHeartbeats {
     private static final Logger LOG = LoggerFactory.getLogger(MissedHeartbeats.class);
@@ -25,17 +25,20 @@ public final class MissedHeartbeats {
 
     private final Sessions sessions;
 
-    /** Those that have a question to answer. */
-    private final Set<RemotingChannel> asked = ConcurrentHashMap.newKeySet();
+    /** The connections that have a query in flight. */
+    private final Set<RemotingChannel> inFlight = ConcurrentHashMap.newKeySet();
 
     public MissedHeartbeats(Sessions sessions) {
         this.sessions = sessions;
     }
 
-    /** Asks unless it has been; whoever pulls again after the answer finds its subscription. */
-    public void ask(RemotingChannel channel, String group) {
+    /**
+     * Queries a member's subscriptions, unless a query is already in flight. Pulls after the
+     * response use the new subscription.
+     */
+    public void querySubscriptions(RemotingChannel channel, String group) {
         Member member = sessions.member(channel, group);
-        if (member == null || !asked.add(channel)) {
+        if (member == null || !inFlight.add(channel)) {
             return;
         }
         var unused =
@@ -45,18 +48,19 @@ public final class MissedHeartbeats {
                                         .add("clientId", member.clientId())
                                         .add("jstackEnable", false),
                                 TIMEOUT_MS)
-                        .thenAccept(answer -> take(member, group, answer))
-                        .whenComplete((done, failure) -> asked.remove(channel));
+                        .thenAccept(response -> applyResponse(member, group, response))
+                        .whenComplete((done, failure) -> inFlight.remove(channel));
     }
 
-    private void take(Member member, String group, RemotingCommand answer) {
-        byte[] body = answer.bodyBytes();
-        answer.release();
-        if (answer.code() != ResponseCode.SUCCESS) {
+    private void applyResponse(Member member, String group, RemotingCommand response) {
+        byte[] body = response.bodyBytes();
+        response.release();
+        if (response.code() != ResponseCode.SUCCESS) {
             return;
         }
         try {
-            sessions.subscribes(member, group, ConsumerRunningInfo.decodeSubscriptions(body));
+            sessions.updateSubscriptions(
+                    member, group, ConsumerRunningInfo.decodeSubscriptions(body));
         } catch (BodyException e) {
             LOG.warn(
                     "Failed to query the subscriptions of {}: {}", member.clientId(), e.toString());

@@ -43,7 +43,8 @@ public final class PendingOffsetResets {
     public void inherit(GroupEngine engine, NodeClock clock) {
         for (ResetLog.Reset stored : engine.resets().pending()) {
             Runnable end = () -> engine.resets().end(stored.group(), stored.queue());
-            // Another offset means that the reset was adopted, superseded or refused.
+            // A different stored offset means that the reset was already applied, superseded or
+            // refused.
             if (engine.view().offset(stored.group(), stored.queue()) == stored.offset()) {
                 PendingReset reset = PendingReset.inherited(stored.offset(), clock);
                 reset.whenEnded(end);

@@ -11,21 +11,27 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A new offset in one queue that running consumers have yet to adopt. A consumer is first
+ * An offset reset of one queue that running consumers have not applied yet. A consumer is first
  * <em>informed</em>, by a pull response or a request, and then <em>confirms</em> by pulling or
  * committing at that offset. Until then its commits are stale. Thread-safe.
  */
 public final class PendingReset {
-    /** RocketMQ's clients can take ten seconds per broker group and a rebalance to confirm. */
+    /**
+     * The confirmation timeout. RocketMQ's clients can need ten seconds per broker group, plus a
+     * rebalance.
+     */
     private static final long CONFIRM_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Whom a reset concerns. */
+    /** The consumers to which a reset applies. */
     public enum Scope {
-        /** Whichever consumer of the group reads the queue. */
+        /** The group member that currently reads the queue. */
         GROUP,
         /** Each member of a broadcasting group. */
         EACH_MEMBER,
-        /** Each member of a broadcasting group, unless it starts at the offset anyway. */
+        /**
+         * Each member of a broadcasting group that does not already start at the offset. Used for a
+         * newly added queue.
+         */
         ADDED_QUEUE
     }
 
@@ -35,7 +41,7 @@ public final class PendingReset {
     private final Set<RemotingChannel> unconfirmed = new HashSet<>();
     private final Set<RemotingChannel> informed = new HashSet<>();
     private final Set<RemotingChannel> redirected = new HashSet<>();
-    private long untilNs;
+    private long deadlineNs;
     private boolean isCommitted;
     private boolean isOver;
     private boolean isInherited;
@@ -46,12 +52,12 @@ public final class PendingReset {
         this.scope = scope;
         this.clock = clock;
         members.forEach(member -> unconfirmed.add(member.channel()));
-        untilNs = clock.monotonicNs() + CONFIRM_NS;
+        deadlineNs = clock.monotonicNs() + CONFIRM_NS;
     }
 
     /**
-     * Creates a reset that an earlier master began. Its members are unknown, so any connection that
-     * uses another offset counts as one.
+     * Creates a reset that an earlier master started. Its members are unknown, so any connection
+     * that uses a different offset is treated as a member.
      */
     static PendingReset inherited(long offset, NodeClock clock) {
         PendingReset reset = new PendingReset(offset, Scope.GROUP, List.of(), clock);
@@ -113,7 +119,7 @@ public final class PendingReset {
         if (!concerns(channel)) {
             return false;
         }
-        untilNs = clock.monotonicNs() + CONFIRM_NS;
+        deadlineNs = clock.monotonicNs() + CONFIRM_NS;
         return informed.add(channel);
     }
 
@@ -165,7 +171,7 @@ public final class PendingReset {
                         && unconfirmed.stream()
                                 .anyMatch(
                                         channel -> channel.isOpen() && !informed.contains(channel));
-        if (!awaitsMember && untilNs - clock.monotonicNs() < 0) {
+        if (!awaitsMember && deadlineNs - clock.monotonicNs() < 0) {
             end();
         }
         return isOver;

@@ -18,14 +18,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Makes running consumers read again what they consumed in a part of the log that was lost.
+ * Redelivers messages whose consumption was recorded in a part of the log that was lost.
  *
- * <p>A consumer that fails a message sends it back and moves its offset on. If a site failover, an
+ * <p>A consumer that fails a message sends it back and advances its offset. If a site failover, an
  * unclean election or a restore loses the retry, that offset would skip the message forever. Each
  * of these events leaves an offset gap. So while a group's stored offset is before a gap, the
- * master accepts a later one only as far as it has delivered the messages itself, and redirects a
- * consumer that pulls further on. Nothing is stored: the next master derives the same from offset
- * and gap.
+ * master accepts commits only up to the offset that it has itself delivered, and redirects a
+ * consumer that pulls beyond it. Nothing is stored: the next master derives the same state from the
+ * offset and the gap.
  *
  * <p>Slaves redirect too, since a pull there would otherwise skip the gap. Thread-safe. The first
  * use of a queue with a gap can read the disk.
@@ -40,7 +40,7 @@ public final class RedeliveryGuard {
     private final Map<Key, Backlog> backlogs = new ConcurrentHashMap<>();
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
 
-    /** Where a restored log ended when it was opened; -1 for any other. */
+    /** The end position of a restored log when it was opened; -1 if the log was not restored. */
     private volatile long restoredPosition = -1;
 
     private record Key(String group, long queue) {}
@@ -83,8 +83,9 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Returns false for a commit that skips such messages, if its sender has to be told. A member
-     * is redirected instead. Our client's Puller, which the console also uses, sets any offset.
+     * Returns false if a commit skips messages that need redelivery and must be rejected. A group
+     * member is redirected instead of rejected. The Puller of Waystation's client, which the
+     * console also uses, may set any offset.
      */
     public boolean admits(
             RemotingChannel channel,
@@ -108,7 +109,7 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Begins a redirect to the stored offset if a pull skips such messages.
+     * Starts a redirect to the stored offset if a pull skips messages that need redelivery.
      *
      * @param isFromPush whether the request itself shows that a push consumer sent it
      */
@@ -126,7 +127,7 @@ public final class RedeliveryGuard {
         } else if (isPush || (isMember && engine.view().offset(group, queue) >= 0)) {
             redirect(group, queue, start(group, queue));
         } else if (session == null || isMember) {
-            // The application chooses its offsets.
+            // The application manages its own offsets, so do not redirect it.
             backlog.release();
         }
     }
@@ -138,13 +139,16 @@ public final class RedeliveryGuard {
             return;
         }
         long position = position(backlog, group, queue);
-        // A pull at an earlier gap continues behind it without a break.
+        // A pull that starts at the end of an earlier gap still counts as contiguous.
         if (from <= position || from <= skipGap(queue, position)) {
             backlog.delivered.accumulateAndGet(next, Math::max);
         }
     }
 
-    /** Records an offset query. A member that finds no offset starts where it is configured to. */
+    /**
+     * Records an offset query. A member that finds no stored offset starts at its configured
+     * position and is not redirected.
+     */
     public void queried(RemotingChannel channel, String group, long queue) {
         Backlog backlog = engine.view().offset(group, queue) < 0 ? backlog(group, queue) : null;
         if (backlog != null && sessions.member(channel, group) != null) {
@@ -166,7 +170,8 @@ public final class RedeliveryGuard {
 
     private boolean isBeyond(Backlog backlog, String group, long queue, long offset) {
         long position = position(backlog, group, queue);
-        // Without a stored offset, one behind the gap is that of a group that started there.
+        // If there is no stored offset, an offset after the gap belongs to a group that started
+        // there.
         return position < backlog.gap.start()
                 && offset > position
                 && (offset < backlog.gap.end() || engine.view().offset(group, queue) >= 0)
@@ -189,7 +194,10 @@ public final class RedeliveryGuard {
         return Math.max(engine.view().offset(group, queue), engine.view().queue(queue).minOffset());
     }
 
-    /** Returns null if the group's stored offset is behind all gaps. */
+    /**
+     * Returns the redelivery state of a group and queue, or null if its stored offset is after all
+     * gaps.
+     */
     private @Nullable Backlog backlog(String group, long queue) {
         Backlog known = backlogs.isEmpty() ? null : backlogs.get(new Key(group, queue));
         if (known != null) {

@@ -7,38 +7,42 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who is expected back after an election. Clients tell each replica that they are there, but only
- * twice a minute: until everybody has, what a new master would answer for the members of a consumer
- * group makes some of them take the queues of others. Clients keep what they have when they are not
- * told. Thread-safe.
+ * Tracks the consumers that are expected to reconnect after an election. Clients send heartbeats to
+ * each replica only every 30 s, so a new master's member list can be incomplete, which would make
+ * some members take over the queues of others. The master withholds the list meanwhile, and clients
+ * keep their current assignment. Thread-safe.
  */
 final class ReturningMembers {
-    /** In this time every client that lives has sent a heartbeat. */
+    /** The time within which every live client has sent a heartbeat. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(35);
 
     private volatile boolean isWaiting;
-    private volatile long untilNs;
+    private volatile long deadlineNs;
 
-    /** Consumer group to clients that were known before and have not been heard of since. */
+    /**
+     * For each consumer group, the previously known clients that have not sent a heartbeat since
+     * the election.
+     */
     private final Map<String, Set<String>> expected = new ConcurrentHashMap<>();
 
     /**
-     * This node has been elected.
+     * Starts waiting, after this node has been elected master.
      *
-     * @param known the consumer groups that there were, each with the clients that this replica
-     *     knows, perhaps none
+     * @param known the existing consumer groups, each with the possibly empty set of clients that
+     *     this replica has seen
      */
     void elected(long nowNs, Map<String, Set<String>> known) {
         expected.clear();
         known.forEach((group, clients) -> expected.put(group, new HashSet<>(clients)));
-        untilNs = nowNs + WAIT_NS;
+        deadlineNs = nowNs + WAIT_NS;
         isWaiting = true;
     }
 
-    /** A client was heard of, or has left. */
+    /** Stops waiting for a client that has sent a heartbeat or has unregistered. */
     void settled(String group, String clientId) {
         if (isWaiting) {
-            // A group of which nobody was known stays: it may have had members all the same.
+            // A group without known clients stays until the timeout, because it may have had
+            // members anyway.
             expected.computeIfPresent(
                     group,
                     (name, clients) ->
@@ -46,9 +50,9 @@ final class ReturningMembers {
         }
     }
 
-    /** Whether the members that are known of a group may not be all. */
+    /** Returns whether a consumer group's member list may still be incomplete. */
     boolean isWaitingFor(String group, long nowNs) {
-        if (isWaiting && nowNs - untilNs >= 0) {
+        if (isWaiting && nowNs - deadlineNs >= 0) {
             isWaiting = false;
             expected.clear();
         }

@@ -14,7 +14,10 @@ import io.waystation.wire.net.RemotingChannel;
 
 import java.util.List;
 
-/** Answers what clients say and ask about themselves. On I/O threads. */
+/**
+ * Handles heartbeats, unregistration, member list queries and client configuration checks. Runs on
+ * I/O threads.
+ */
 public final class SessionProcessor {
     private final Sessions sessions;
 
@@ -45,7 +48,7 @@ public final class SessionProcessor {
                             + Names.printable(group)
                             + " to reconnect after an election");
         }
-        List<Member> members = sessions.sharers(channel, request, group);
+        List<Member> members = sessions.rebalanceMembers(channel, request, group);
         if (members.isEmpty()) {
             throw new WireException(
                     ResponseCode.SYSTEM_ERROR,
@@ -58,7 +61,10 @@ public final class SessionProcessor {
                                         members.stream().map(Member::clientId).toList())));
     }
 
-    /** Clients ask at their start whether a filter otherwise than by tags is understood. */
+    /**
+     * Validates a filter expression. Clients send this request at startup if they use a filter
+     * other than tags.
+     */
     public void checkConfig(RemotingChannel channel, RemotingCommand request) {
         CheckClientConfig config = CheckClientConfig.decode(request.bodyBytes());
         MessageFilter.of(config.subscription());

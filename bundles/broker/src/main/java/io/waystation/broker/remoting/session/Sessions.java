@@ -32,14 +32,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Who is connected: members of producer and consumer groups, as their heartbeats say. Soft state,
- * gone when the node stops. Thread-safe.
+ * Tracks the connected members of producer and consumer groups, based on their heartbeats. The
+ * state is kept in memory only. Thread-safe.
  */
 public final class Sessions {
     private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(120);
 
-    /** Groups in one heartbeat, and of one kind in all. */
+    /** The maximum number of producer and consumer groups in one heartbeat. */
     private static final int GROUPS_PER_CLIENT_MAX = 1_024;
 
     private static final int GROUPS_MAX = 100_000;
@@ -49,17 +49,17 @@ public final class Sessions {
     private final NodeClock clock;
     private final Map<String, ConsumerSession> consumers = new ConcurrentHashMap<>();
 
-    /** Producer group to client id to member. */
+    /** The members of each producer group, by client id. */
     private final Map<String, Map<String, Member>> producers = new ConcurrentHashMap<>();
 
     /**
-     * Producer group to connections that sent for it, whether it has said that it is in it or not.
+     * The connections that have sent messages for each producer group, with or without a heartbeat.
      */
     private final Map<String, Set<RemotingChannel>> senders = new ConcurrentHashMap<>();
 
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger roundRobin = new AtomicInteger();
 
-    /** Who may be sent a reply: connections by client id. */
+    /** The connections of the clients that can receive replies, by client id. */
     private final Map<String, RemotingChannel> requesters = new ConcurrentHashMap<>();
 
     private final PendingOffsetResets resets = new PendingOffsetResets();
@@ -67,9 +67,9 @@ public final class Sessions {
     private final RedeliveryGuard redelivery;
     private final ReturningMembers returning = new ReturningMembers();
     private final ZoneRule zones;
-    private volatile ZoneRule.Situation situation;
+    private volatile ZoneRule.Inputs situation;
 
-    /** Marks a connection whose end is waited for. */
+    /** Marks a connection on which a close listener has been registered. */
     private record Watched() {}
 
     public Sessions(GroupEngine engine, NodeClock clock, ZoneRule zones) {
@@ -81,7 +81,7 @@ public final class Sessions {
         redelivery = new RedeliveryGuard(engine, this, clock);
     }
 
-    /** Takes a heartbeat; on the connection's I/O thread. */
+    /** Processes a heartbeat. Called on the connection's I/O thread. */
     void heartbeat(RemotingChannel channel, RemotingCommand request, HeartbeatData heartbeat) {
         checkSize(heartbeat);
         Member member =
@@ -92,7 +92,7 @@ public final class Sessions {
                         request.version(),
                         ClientCompatibility.isOwnClient(request),
                         clock.monotonicNs(),
-                        zones.placeOf(channel, request));
+                        zones.zoneSupplier(channel, request));
         for (ConsumerData consumer : heartbeat.consumers()) {
             register(member, consumer, heartbeat.withoutSubscriptions());
         }
@@ -113,10 +113,11 @@ public final class Sessions {
     }
 
     /**
-     * A producer sends: a group is known by that, too, since its heartbeat may come much later. On
-     * the connection's I/O thread.
+     * Registers a connection as a sender of a producer group, because its first heartbeat may
+     * arrive much later than its first send. Called on the connection's I/O thread.
      */
-    public void sends(RemotingChannel channel, ClientSession session, String producerGroup) {
+    public void registerSender(
+            RemotingChannel channel, ClientSession session, String producerGroup) {
         if (session.producerGroup().equals(producerGroup)) {
             return;
         }
@@ -146,8 +147,8 @@ public final class Sessions {
     }
 
     /**
-     * A client that may be sent a reply. Its first request comes up to half a minute before its
-     * first heartbeat. On the connection's I/O thread.
+     * Registers a client that can receive replies. Its first request can arrive up to 30 s before
+     * its first heartbeat. Called on the connection's I/O thread.
      */
     public void requester(String clientId, RemotingChannel channel) {
         checkId("client id", clientId);
@@ -157,16 +158,16 @@ public final class Sessions {
         }
     }
 
-    /** The connection of a client that has sent a request; null when there is none. */
+    /** Returns the connection of a client that can receive replies, or null if there is none. */
     public @Nullable RemotingChannel requester(String clientId) {
         return requesters.get(clientId);
     }
 
-    private static void checkId(String what, String id) {
+    private static void checkId(String kind, String id) {
         if (id.length() > ID_CHARS_MAX) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
-                    "the " + what + " has more than " + ID_CHARS_MAX + " characters");
+                    "the " + kind + " has more than " + ID_CHARS_MAX + " characters");
         }
     }
 
@@ -192,7 +193,7 @@ public final class Sessions {
                 engine.view().group(group) != null
                         && engine.view().topic(Names.retryTopic(group)) != null;
         if (!isKnown) {
-            engine.ensureGroup(group, new GroupMade(group));
+            engine.ensureGroup(group, new GroupCreation(group));
         }
         boolean[] isChanged = new boolean[1];
         consumers.compute(
@@ -201,16 +202,16 @@ public final class Sessions {
                     ConsumerSession known =
                             session == null ? new ConsumerSession(consumer) : session;
                     isChanged[0] = known.register(member, consumer, keepsSubscriptions);
-                    isChanged[0] |= known.decide(zones.now());
+                    isChanged[0] |= known.updateServedZone(zones.now());
                     return known;
                 });
         returning.settled(group, member.clientId());
         if (isChanged[0]) {
-            tellMembers(group);
+            notifyMembers(group);
         }
     }
 
-    /** Who is in a consumer group by a connection; null: nobody. */
+    /** Returns the member of a consumer group that uses a connection, or null. */
     @Nullable Member member(RemotingChannel channel, String group) {
         ConsumerSession session = consumers.get(group);
         return session == null
@@ -221,8 +222,11 @@ public final class Sessions {
                         .orElse(null);
     }
 
-    /** A member of a consumer group has told what it subscribes to. */
-    void subscribes(Member member, String group, List<SubscriptionData> subscriptions) {
+    /**
+     * Updates a consumer group with the subscriptions that a member has reported outside a
+     * heartbeat.
+     */
+    void updateSubscriptions(Member member, String group, List<SubscriptionData> subscriptions) {
         ConsumerSession session = consumers.get(group);
         if (session != null) {
             ConsumerData known = session.data();
@@ -238,7 +242,10 @@ public final class Sessions {
         }
     }
 
-    /** This node has been elected master; on the group's executor. */
+    /**
+     * Starts waiting for known consumers to reconnect. Called on the group's executor when this
+     * node becomes master.
+     */
     public void elected() {
         Map<String, Set<String>> known = new HashMap<>();
         engine.view().groups().forEach(group -> known.put(group.name(), Set.of()));
@@ -246,7 +253,7 @@ public final class Sessions {
                 (group, session) ->
                         known.computeIfPresent(
                                 group,
-                                (name, nobody) ->
+                                (name, empty) ->
                                         session.members().stream()
                                                 .map(Member::clientId)
                                                 .collect(Collectors.toSet())));
@@ -254,14 +261,16 @@ public final class Sessions {
     }
 
     /**
-     * Whether the members of a consumer group may not all be known here, since an election was just
-     * now.
+     * Returns whether a consumer group's member list may be incomplete because of a recent
+     * election.
      */
     public boolean mayLackMembers(String group) {
         return returning.isWaitingFor(group, clock.monotonicNs());
     }
 
-    /** A client leaves groups; null: none of that kind. */
+    /**
+     * Removes a client from a producer group and a consumer group. Either group name may be null.
+     */
     void unregister(String clientId, @Nullable String producer, @Nullable String consumer) {
         if (producer != null) {
             removeProducers(producer, member -> member.clientId().equals(clientId));
@@ -296,7 +305,7 @@ public final class Sessions {
         }
     }
 
-    /** Forgets who has not been heard of for two minutes. */
+    /** Removes the members that have not sent a heartbeat for two minutes. */
     public void expire() {
         long since = clock.monotonicNs() - EXPIRY_NS;
         consumers.forEach(
@@ -313,11 +322,11 @@ public final class Sessions {
         }
     }
 
-    private void removeProducers(String group, Predicate<Member> which) {
+    private void removeProducers(String group, Predicate<Member> condition) {
         producers.computeIfPresent(
                 group,
                 (name, members) -> {
-                    members.values().removeIf(which);
+                    members.values().removeIf(condition);
                     return members.isEmpty() ? null : members;
                 });
     }
@@ -326,38 +335,41 @@ public final class Sessions {
         consumers.computeIfPresent(
                 group,
                 (name, session) -> {
-                    session.decide(zones.now());
+                    session.updateServedZone(zones.now());
                     return session.isEmpty() ? null : session;
                 });
-        tellMembers(group);
+        notifyMembers(group);
     }
 
     /**
-     * Looks whether topics have become local first, or this replica master, or no longer, and
-     * whether networks of clients are in other zones.
+     * Recomputes the served zones if the set of local-first topics, this replica's role or the
+     * mapping of networks to zones has changed.
      */
-    public void lookAtZones() {
-        ZoneRule.Situation now = zones.now();
+    public void refreshZones() {
+        ZoneRule.Inputs now = zones.now();
         if (!now.equals(situation)) {
             boolean haveMoved = !now.networks().equals(situation.networks());
             situation = now;
             consumers.forEach(
                     (group, session) -> {
-                        if (session.decide(now) || haveMoved) {
-                            tellMembers(group);
+                        if (session.updateServedZone(now) || haveMoved) {
+                            notifyMembers(group);
                         }
                     });
         }
     }
 
-    /** Whether a client may consume here for a group now, since no other zone is served. */
+    /**
+     * Returns whether a client may currently consume from this broker, which it may unless another
+     * zone is being served.
+     */
     public boolean serves(RemotingChannel channel, RemotingCommand request, String group) {
         ConsumerSession session = consumers.get(group);
         String served = session == null ? null : session.servedZone();
         return served == null || served.equals(zones.zoneOf(channel, request));
     }
 
-    /** Whether an offset counts that a client commits. */
+    /** Returns whether a client's offset commit should be applied. */
     public boolean mayCommit(
             RemotingChannel channel,
             RemotingCommand request,
@@ -370,14 +382,15 @@ public final class Sessions {
                 && !redelivery.skipsMessages(group, queue, offset)
                 && (session == null
                         || (serves(channel, request, group)
-                                && session.keptOut().mayCommit(channel, queue, offset)));
+                                && session.standby().mayCommit(channel, queue, offset)));
     }
 
     /**
-     * Those with whom a client shares out the queues, in the order of their ids: all members of the
-     * group, or those of its zone.
+     * Returns the members with which a client shares the queues, sorted by id: the whole group or,
+     * under local-first consumption, the members in its zone.
      */
-    public List<Member> sharers(RemotingChannel channel, RemotingCommand request, String group) {
+    public List<Member> rebalanceMembers(
+            RemotingChannel channel, RemotingCommand request, String group) {
         ConsumerSession session = consumers.get(group);
         if (session == null) {
             return List.of();
@@ -389,7 +402,7 @@ public final class Sessions {
         return session.members().stream().filter(member -> member.zone().equals(zone)).toList();
     }
 
-    private void tellMembers(String group) {
+    private void notifyMembers(String group) {
         ConsumerGroupSettings settings = engine.view().group(group);
         ConsumerSession session = consumers.get(group);
         if (session == null || (settings != null && !settings.notifiesChanges())) {
@@ -416,12 +429,12 @@ public final class Sessions {
         return addedQueues;
     }
 
-    /** The consumer group; null when nobody is in it. */
+    /** Returns the session of a consumer group, or null if it has no members. */
     public @Nullable ConsumerSession consumers(String group) {
         return consumers.get(group);
     }
 
-    /** Consumer groups that have members and subscribe to a topic. */
+    /** Returns the consumer groups that have members and subscribe to a topic. */
     public List<String> subscribers(String topic) {
         return consumers.entrySet().stream()
                 .filter(each -> each.getValue().subscription(topic) != null)
@@ -430,7 +443,7 @@ public final class Sessions {
                 .toList();
     }
 
-    /** Producer groups that have members. */
+    /** Returns the producer groups that have members. */
     public Set<String> producerGroups() {
         return Set.copyOf(producers.keySet());
     }
@@ -439,7 +452,10 @@ public final class Sessions {
         return List.copyOf(producers.getOrDefault(group, Map.of()).values());
     }
 
-    /** A connection of some member of a producer group, in turn; null when none is there. */
+    /**
+     * Returns the connection of a producer group's member, chosen round robin, or null if none is
+     * connected.
+     */
     public @Nullable RemotingChannel producer(String group) {
         List<RemotingChannel> open =
                 producers(group).stream()
@@ -447,17 +463,20 @@ public final class Sessions {
                         .filter(RemotingChannel::isOpen)
                         .toList();
         if (open.isEmpty()) {
-            // Second choice: RocketMQ's proxy ignores checks on the connections that it sends on.
+            // Use sending connections only as a fallback, because RocketMQ's proxy ignores
+            // transaction checks on them.
             open =
                     senders.getOrDefault(group, Set.of()).stream()
                             .filter(RemotingChannel::isOpen)
                             .toList();
         }
-        return open.isEmpty() ? null : open.get(Math.floorMod(turn.getAndIncrement(), open.size()));
+        return open.isEmpty()
+                ? null
+                : open.get(Math.floorMod(roundRobin.getAndIncrement(), open.size()));
     }
 
-    /** Nobody waits for a group to be made: the next heartbeat tries again. */
-    private record GroupMade(String group) implements Completion {
+    /** Logs the result of creating a consumer group. The next heartbeat retries a failure. */
+    private record GroupCreation(String group) implements Completion {
         @Override
         public void committed() {
             LOG.info("Created consumer group {} for its first member", group);

@@ -6,69 +6,72 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Members of a consumer group that wanted queues while another zone was served. When their turn
- * comes, the others have consumed further: they go on from there, and what they still commit from
- * before does not count. Thread-safe.
+ * Tracks the members of a consumer group that requested queues while another zone was being served.
+ * When their zone is served again, they resume at the offset that the other zone committed, and
+ * their commits of older offsets are ignored. Thread-safe.
  */
 public final class StandbyConsumers {
-    private static final int PLACES_MAX = 100_000;
-    private static final long WAITS = -1;
+    private static final int ENTRIES_MAX = 100_000;
+    private static final long ON_STANDBY = -1;
 
     /**
-     * To the offset from which it goes on, until it commits it or a later one; or {@link #WAITS}.
+     * For each connection and queue, {@link #ON_STANDBY} while on standby, and then the resume
+     * offset until the member commits that offset or a later one.
      */
-    private final Map<Place, Long> places = new ConcurrentHashMap<>();
+    private final Map<Key, Long> resumeOffsets = new ConcurrentHashMap<>();
 
-    private record Place(RemotingChannel channel, long queue) {}
+    private record Key(RemotingChannel channel, long queue) {}
 
     public boolean isEmpty() {
-        return places.isEmpty();
+        return resumeOffsets.isEmpty();
     }
 
-    public void keepOut(RemotingChannel channel, long queue) {
-        if (places.size() < PLACES_MAX) {
-            places.put(new Place(channel, queue), WAITS);
+    public void markStandby(RemotingChannel channel, long queue) {
+        if (resumeOffsets.size() < ENTRIES_MAX) {
+            resumeOffsets.put(new Key(channel, queue), ON_STANDBY);
         }
     }
 
     /**
-     * A member reads that may.
+     * Returns the offset at which a member resumes once its zone is being served.
      *
-     * @param from the offset that it asks for
-     * @param committed of the group in the queue; negative: none
-     * @return from where it goes on
+     * @param from the offset that the member requested
+     * @param committed the group's committed offset in the queue; negative if there is none
      */
-    public long goesOn(RemotingChannel channel, long queue, long from, long committed) {
-        Place place = new Place(channel, queue);
-        if (places.getOrDefault(place, from) != WAITS) {
+    public long resumeOffset(RemotingChannel channel, long queue, long from, long committed) {
+        Key key = new Key(channel, queue);
+        if (resumeOffsets.getOrDefault(key, from) != ON_STANDBY) {
             return from;
         }
         if (committed <= from) {
-            places.remove(place);
+            resumeOffsets.remove(key);
             return from;
         }
-        places.put(place, committed);
+        resumeOffsets.put(key, committed);
         return committed;
     }
 
-    /** Whether an offset that a member commits, which may, is not from before its turn. */
+    /**
+     * Returns whether a served member's commit is valid, rather than left over from before its
+     * standby period.
+     */
     boolean mayCommit(RemotingChannel channel, long queue, long offset) {
         if (isEmpty()) {
             return true;
         }
-        Place place = new Place(channel, queue);
-        Long first = places.get(place);
+        Key key = new Key(channel, queue);
+        Long first = resumeOffsets.get(key);
         if (first == null) {
             return true;
         }
-        if (first == WAITS || offset < first) {
+        if (first == ON_STANDBY || offset < first) {
             return false;
         }
-        places.remove(place);
+        resumeOffsets.remove(key);
         return true;
     }
 
     void forget(RemotingChannel channel) {
-        places.keySet().removeIf(place -> place.channel == channel);
+        resumeOffsets.keySet().removeIf(key -> key.channel == channel);
     }
 }

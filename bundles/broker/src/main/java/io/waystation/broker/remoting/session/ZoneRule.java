@@ -17,10 +17,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Which members of a consumer group a broker serves: all, unless the group subscribes to a topic
- * that is local first. Then the members of each zone share out all queues of all brokers among
- * themselves, and each broker serves one zone: a queue has one consumer, whatever the brokers know
- * of each other. Thread-safe.
+ * Decides which members of a consumer group this broker serves. It serves all of them, unless the
+ * group subscribes to a local-first topic. In that case the members of each zone divide all queues
+ * of all brokers among themselves, and each broker serves exactly one zone. Each queue therefore
+ * has one consumer, without coordination between brokers. Thread-safe.
  */
 public final class ZoneRule {
     private final String own;
@@ -29,19 +29,21 @@ public final class ZoneRule {
     private final BooleanSupplier isMaster;
 
     /**
-     * What the rule goes by.
+     * A snapshot of the rule's inputs.
      *
-     * @param localFirst topics
-     * @param preferred the zone that is served when it has members; empty: none. Slaves have none,
-     *     so that all of them choose the same
-     * @param networks by which members are in their zones
+     * @param localFirst the local-first topics
+     * @param preferred the zone that is served if it has members. It is empty on slaves, so that
+     *     all of them choose the same zone
+     * @param networks the mapping of client networks to zones
      */
-    record Situation(Set<String> localFirst, String preferred, ZoneNetworks networks) {
+    record Inputs(Set<String> localFirst, String preferred, ZoneNetworks networks) {
 
         /**
-         * @param zones of the members
-         * @param topics to which they subscribe
-         * @return null: everybody is served
+         * Chooses the zone to serve.
+         *
+         * @param zones the zones of the members
+         * @param topics the topics to which the members subscribe
+         * @return the zone, or null if all members are served
          */
         @Nullable String served(Collection<String> zones, Collection<String> topics) {
             if (zones.isEmpty() || Collections.disjoint(localFirst, topics)) {
@@ -52,8 +54,11 @@ public final class ZoneRule {
     }
 
     /**
-     * @param own zone of this node
-     * @param clients who tells nothing is in a zone of its own kind, the same at every broker
+     * Creates the rule of one broker.
+     *
+     * @param own this node's zone
+     * @param clients resolves client zones; clients of unknown zone form a separate zone that is
+     *     the same at every broker
      */
     public ZoneRule(
             String own, ClientZones clients, RouteRegistry routes, BooleanSupplier isMaster) {
@@ -63,18 +68,18 @@ public final class ZoneRule {
         this.isMaster = isMaster;
     }
 
-    Situation now() {
-        return new Situation(
+    Inputs now() {
+        return new Inputs(
                 routes.localFirstTopics(), isMaster.getAsBoolean() ? own : "", clients.networks());
     }
 
-    /** The zone of a client that sends a request. */
+    /** Returns the zone of the client that sent a request. */
     public String zoneOf(RemotingChannel channel, RemotingCommand request) {
-        return placeOf(channel, request).get();
+        return zoneSupplier(channel, request).get();
     }
 
-    /** Tells the same also later, when networks have changed. */
-    Supplier<String> placeOf(RemotingChannel channel, RemotingCommand request) {
+    /** Returns a supplier of a client's zone that follows later changes of the network mapping. */
+    Supplier<String> zoneSupplier(RemotingChannel channel, RemotingCommand request) {
         String declared = request.optionalText(RouteRequestHeader.ZONE_NAME);
         InetAddress address = channel.remoteAddress().getAddress();
         return () -> clients.of(declared, address);

@@ -5,7 +5,7 @@ import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.StoreDamage;
 
-/** Keeps {@code REPLICA_DAMAGED} raised while a store knows of damage. Not thread-safe. */
+/** Keeps the {@code REPLICA_DAMAGED} alarm raised while a store reports damage. Not thread-safe. */
 public final class DamageAlarm {
     private static final String REPLICATED =
             "It is rebuilt as soon as minInSync other replicas are in sync and one of them is"
@@ -22,13 +22,15 @@ public final class DamageAlarm {
     private boolean isRaised;
 
     /**
-     * @param isAlone whether the group has no other replica
+     * Creates the alarm in the cleared state.
+     *
+     * @param isStandalone whether the group has no other replica
      */
-    public DamageAlarm(NodeId node, GroupStore store, ReplicaAlarms alarms, boolean isAlone) {
+    public DamageAlarm(NodeId node, GroupStore store, ReplicaAlarms alarms, boolean isStandalone) {
         this.node = node;
         this.store = store;
         this.alarms = alarms;
-        this.remedy = isAlone ? STANDALONE : REPLICATED;
+        this.remedy = isStandalone ? STANDALONE : REPLICATED;
     }
 
     /** Raises or clears the alarm. Does not block; call it periodically. */

@@ -8,12 +8,12 @@ import io.waystation.spi.store.GroupStore;
 import java.nio.file.Path;
 
 /**
- * An open replica, as the scrubber sees it.
+ * An open replica that the scrubber verifies.
  *
- * @param directory of the store
+ * @param directory the store's directory
  */
 public record ScrubTarget(GroupName group, GroupStore store, Path directory) {
-    /** Kind of the alarm; its subject is the damaged replica's node. */
+    /** The kind of the alarm for a damaged replica. Its subject is the replica's node. */
     public static final String ALARM = "REPLICA_DAMAGED";
 
     /** Returns the alarm for a node's replica. */

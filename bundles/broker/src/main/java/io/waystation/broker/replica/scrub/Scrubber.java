@@ -30,7 +30,10 @@ public final class Scrubber implements AutoCloseable {
     /** An empty file in the store, modified at the end of each pass that found no damage. */
     private static final String MARKER = "scrubbed";
 
-    /** A damaged replica is verified again sooner, because retention may have deleted the file. */
+    /**
+     * The scrub interval of a damaged replica. It is shorter, because retention may have deleted
+     * the damaged file meanwhile.
+     */
     private static final long DAMAGED_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
 
     private static final int TASKS_MAX = 16;
@@ -40,14 +43,16 @@ public final class Scrubber implements AutoCloseable {
     private final NodeClock clock;
     private final SerialExecutor executor;
 
-    /** When each group's last pass ended, whatever it found. Confined to the executor. */
+    /**
+     * The end time of each group's last pass, regardless of its result. Confined to the executor.
+     */
     private final Map<GroupName, Long> endedMs = new HashMap<>();
 
     /**
-     * The schedule.
+     * The scrub schedule and rate limit.
      *
-     * @param intervalMs between two passes over one replica; 0 disables the scrub
-     * @param idleMs the pause after the start and after each pass
+     * @param intervalMs the time between two passes over one replica; 0 disables the scrub
+     * @param idleMs the pause after startup and after each pass
      */
     public record Options(long intervalMs, long bytesPerSecond, long idleMs) {}
 

@@ -12,7 +12,7 @@ final class CatchUp {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private volatile long target = Long.MAX_VALUE;
 
-    /** Completes with true when the replica has caught up. Thread-safe. */
+    /** Returns a future that completes with true when the replica has caught up. Thread-safe. */
     CompletableFuture<Boolean> result() {
         return result;
     }
@@ -22,12 +22,12 @@ final class CatchUp {
         return target != Long.MAX_VALUE;
     }
 
-    /** Notes a position that the master reported after the wait began. */
-    void masterIsAt(long position) {
+    /** Records a position that the master reported after the wait began. */
+    void recordMasterPosition(long position) {
         target = Math.min(target, position);
     }
 
-    /** Returns whether the wait is over. */
+    /** Completes the wait if the replica has caught up, and returns whether the wait has ended. */
     boolean poll(GroupStatus own) {
         if (own.role() == GroupStatus.Role.MASTER || own.committedPosition() >= target) {
             result.complete(true);

@@ -7,6 +7,6 @@ public enum CatchUpResult {
     BEHIND,
     /** No master responded. */
     NO_MASTER,
-    /** The replica's log is wrong or damaged, and is being replaced. */
+    /** The replica's log has diverged or is damaged, and is being replaced. */
     IN_REPAIR
 }

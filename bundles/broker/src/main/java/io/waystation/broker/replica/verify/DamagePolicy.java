@@ -12,18 +12,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides, once per round, what a damaged replica does. Unlike a diverged one it is still useful:
- * it may have the only copy of what is damaged elsewhere, and writes may need it. Not thread-safe.
+ * Decides, once per verification round, whether a damaged replica keeps serving, hands over
+ * mastership or leaves to be rebuilt. Unlike a diverged replica it is still useful: it may have the
+ * only copy of data that is damaged elsewhere, and writes may need it for their quorum. Not
+ * thread-safe.
  */
 final class DamagePolicy {
     private static final int HAND_OVER_ROUNDS = 20;
 
-    /** If so many hand-overs have not helped, every replica may have the same damage. */
+    /**
+     * The number of handovers after which they are slowed down, because every replica may have the
+     * same damage.
+     */
     private static final int QUICK_HAND_OVERS_MAX = 6;
 
     private static final int SLOW_HAND_OVER_ROUNDS = 1_200;
 
-    /** Long enough to learn that another damaged replica has just decided to leave. */
+    /**
+     * The rounds to wait before leaving, which is long enough to detect that another damaged
+     * replica has just left.
+     */
     private static final int LEAVE_ROUNDS = 3;
 
     private final NodeId self;
@@ -40,7 +48,7 @@ final class DamagePolicy {
     /** Keep serving. */
     record Stay() implements Step {}
 
-    /** Ask another in-sync replica to become master. */
+    /** Hand mastership over to another in-sync replica. */
     record HandOver(NodeId successor) implements Step {}
 
     /** Leave the group to be rebuilt. */
@@ -56,10 +64,10 @@ final class DamagePolicy {
     }
 
     /**
-     * Ends a round.
+     * Ends a round and returns the action to take.
      *
      * @param ownInSync the in-sync set if this replica is master, otherwise empty
-     * @param failedReads the store's count of reads that have met damage
+     * @param failedReads the store's count of reads that failed because of damage
      */
     Step endRound(Set<NodeId> ownInSync, int minInSync, long failedReads) {
         Set<NodeId> inSync = new TreeSet<>(ownInSync);
@@ -92,7 +100,10 @@ final class DamagePolicy {
         return new HandOver(successor);
     }
 
-    /** Damaged slaves leave one at a time, in the order of their ids. */
+    /**
+     * Returns whether a peer must leave before this replica. Damaged slaves leave one at a time, in
+     * the order of their ids.
+     */
     private boolean leavesFirst(NodeId peer) {
         Response response = responses.get(peer);
         return !health.isHealthy(peer)
@@ -101,13 +112,17 @@ final class DamagePolicy {
                 && !response.isFromMaster();
     }
 
-    /** If reads fail here, even a damaged peer is better: its damage is probably elsewhere. */
+    /**
+     * Returns the peer to hand mastership to, or null. If local reads are failing, even a damaged
+     * peer is chosen, because its damage is probably in other data.
+     */
     private @Nullable NodeId successor(List<NodeId> staying, long failedReads) {
         NodeId healthy = staying.stream().filter(health::isHealthy).findFirst().orElse(null);
         if (healthy != null || staying.isEmpty() || failedReads == failedReadsSeen) {
             return healthy;
         }
-        // The next one in a ring, so that each gets its turn.
+        // Choose the next peer in id order, wrapping around, so that successive handovers try every
+        // replica.
         return staying.stream()
                 .filter(peer -> peer.compareTo(self) > 0)
                 .findFirst()

@@ -33,7 +33,7 @@ sealed interface DigestMessage {
         DISPUTED,
         /** The sender's log is wrong. */
         DIVERGED,
-        /** The sender's files are damaged; it is rebuilt when the group can spare it. */
+        /** The sender's files are damaged. It is rebuilt once enough other replicas are in sync. */
         DAMAGED
     }
 

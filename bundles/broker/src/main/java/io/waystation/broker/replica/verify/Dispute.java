@@ -26,7 +26,10 @@ final class Dispute {
         return own.index();
     }
 
-    /** Replaces a peer's vote. A peer that is diverged or lacks the frame has none. */
+    /**
+     * Records a peer's vote, replacing its previous one. A peer that has diverged or lacks the
+     * frame has no vote.
+     */
     void count(NodeId peer, Response response) {
         votes.remove(peer);
         for (FrameDigest digest : response.digests()) {
@@ -43,8 +46,8 @@ final class Dispute {
     }
 
     /**
-     * A log that dropped records loses even against a minority or a slave. Otherwise the majority
-     * wins, and the master breaks a tie.
+     * Returns whether the local frame is the wrong one. A log that dropped records loses even
+     * against a minority or a slave. Otherwise the majority wins, and the master breaks a tie.
      */
     boolean isLost(long appliedPosition) {
         return opponents()
@@ -56,8 +59,9 @@ final class Dispute {
     }
 
     /**
-     * A log that missed an offset gap stores all later records as no-ops. The first generation has
-     * no gaps; its terms recur in unrelated logs, which must not win by being longer.
+     * Returns whether one of the two logs dropped this frame's record. A log that missed an offset
+     * gap stores all later records as no-ops. Terms of the first generation are excluded: it has no
+     * gaps, and its terms recur in unrelated logs, which must not win by being longer.
      */
     private boolean isDroppedRecord(Vote vote) {
         return own.hasRecord() != vote.digest.hasRecord()

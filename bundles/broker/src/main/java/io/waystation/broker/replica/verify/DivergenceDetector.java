@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 
 /** Compares newly applied frames with each peer's and settles differences. Not thread-safe. */
 final class DivergenceDetector {
-    /** Gives every peer at least one full round to vote. */
+    /** The duration of a dispute, which gives every peer at least one full round to vote. */
     private static final int DISPUTE_ROUNDS = 2;
 
     private final GroupStore store;

@@ -19,17 +19,26 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Takes a diverged replica out of its group, quarantines its log from the first wrong frame on, and
- * has it rebuilt from the master. For the verifier's executor.
+ * Takes a diverged replica out of its group, quarantines its log from the first diverged frame on,
+ * and rebuilds it from the master. Confined to the verifier's executor.
  */
 final class DivergenceRepair {
-    /** After so many rounds, a diverged peer that had decided to stop is out of the in-sync set. */
+    /**
+     * The number of rounds after which a diverged peer that decided to stop has left the in-sync
+     * set.
+     */
     private static final int SETTLING_ROUNDS = 3;
 
-    /** After so many rounds without a healthy source, a damaged replica returns to its group. */
+    /**
+     * The number of rounds without a healthy source after which a damaged replica rejoins its
+     * group.
+     */
     private static final int SOURCELESS_ROUNDS_MAX = 20;
 
-    /** Stands for the wrong frame of a replica whose log is right but whose files are damaged. */
+    /**
+     * The frame index that denotes a replica whose files are damaged but whose log has not
+     * diverged.
+     */
     static final long NO_WRONG_FRAME = Long.MAX_VALUE;
 
     private final NodeId self;
@@ -97,7 +106,7 @@ final class DivergenceRepair {
         return digests.isEmpty() ? 0 : digests.getLast().index() - 1;
     }
 
-    /** Takes the next step that this round's responses allow. */
+    /** Performs the next repair step that this round's responses allow. */
     void endRound() {
         Map<NodeId, Response> peers = new TreeMap<>(responses);
         responses.clear();
@@ -123,8 +132,8 @@ final class DivergenceRepair {
     }
 
     /**
-     * Copies a healthy in-sync replica, preferably the master. If that turns out to be damaged too,
-     * this replica may have the only copy of some messages, and must serve them again.
+     * Rebuilds from a healthy in-sync replica, preferably the master. If no healthy source remains,
+     * this replica may have the only copy of some messages, and rejoins the group to serve them.
      */
     private void rebuildDamaged(Map<NodeId, Response> peers) {
         Set<NodeId> sources = new TreeSet<>();
@@ -132,7 +141,8 @@ final class DivergenceRepair {
         sources.removeIf(node -> !peers.containsKey(node) || !health.isHealthy(node));
         NodeId master = find(peers, Response::isFromMaster);
         sourcelessRounds = sources.isEmpty() ? sourcelessRounds + 1 : 0;
-        // A master that lasts proves that the group has a quorum without this replica.
+        // A master that stays in office for several rounds proves that the group has a quorum
+        // without this replica.
         roundsWithoutThisReplica =
                 isStopped && !sources.isEmpty() ? roundsWithoutThisReplica + 1 : 0;
         if (sourcelessRounds == SOURCELESS_ROUNDS_MAX) {
@@ -146,7 +156,8 @@ final class DivergenceRepair {
     }
 
     /**
-     * The in-sync peers that will keep voting. Diverged replicas stop in the order of their ids.
+     * Returns the in-sync peers that will keep voting. Diverged replicas stop in the order of their
+     * ids.
      */
     private Set<NodeId> remaining(Map<NodeId, Response> peers) {
         Set<NodeId> remaining = new TreeSet<>();

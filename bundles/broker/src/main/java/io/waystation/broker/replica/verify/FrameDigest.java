@@ -13,16 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What must be equal in all copies of a committed frame.
+ * The properties of a committed frame that must be equal on all replicas.
  *
- * @param position of its record; -1 if it has none
- * @param checksum the CRC-32C that its record carries; 0 if it has none
+ * @param position the log position of the frame's record; -1 if it has none
+ * @param checksum the CRC-32C of the frame's record; 0 if it has none
  */
 record FrameDigest(long index, Term term, long position, int checksum) {
     static final int WINDOW_FRAMES_MAX = 256;
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /** Returns null if the log does not hold the frame intact. */
+    /** Returns the digest of a frame, or null if the frame is missing or damaged. */
     static @Nullable FrameDigest read(MessageLog log, long index) {
         LogFrame frame = intactFrame(log, index);
         return frame == null ? null : of(frame);
@@ -44,7 +44,10 @@ record FrameDigest(long index, Term term, long position, int checksum) {
         return digests;
     }
 
-    /** The store has recorded any damage; peers must still get their responses. */
+    /**
+     * Reads a frame, or returns null if it is damaged. The store has already recorded the damage,
+     * and peers must still get their responses.
+     */
     private static @Nullable LogFrame intactFrame(MessageLog log, long index) {
         try {
             return log.read(index);
@@ -66,8 +69,8 @@ record FrameDigest(long index, Term term, long position, int checksum) {
     }
 
     /**
-     * Whether both claim to be the same frame but differ. Different terms are left to the strategy,
-     * which resolves them after an unclean election.
+     * Returns whether two digests have the same index and term but different content. Frames with
+     * different terms are left to the strategy, which resolves them after an unclean election.
      */
     boolean contradicts(FrameDigest other) {
         return index == other.index && term.equals(other.term) && !equals(other);

@@ -18,17 +18,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Takes the place of the {@link ReplicaVerifier} while a damaged store is closed: reports the
- * damage to the peers, and finds out whether one of them is a healthy master. {@link #poll} is for
- * one thread.
+ * Replaces the {@link ReplicaVerifier} while a damaged store is closed. It reports the damage to
+ * the peers and checks whether one of them is a healthy master. {@link #poll} must be called from a
+ * single thread.
  */
 public final class MasterProbe implements AutoCloseable {
-    /** How often to {@link #poll}. */
+    /** The interval at which {@link #poll} should be called. */
     public static final long INTERVAL_NS = ReplicaVerifier.ROUND_NS;
 
     private static final Logger LOG = LoggerFactory.getLogger(MasterProbe.class);
 
-    /** Longer than a master that has lost its quorum or lease keeps its role. */
+    /**
+     * The consecutive rounds for which a master must be seen. This is longer than a master keeps
+     * its role after losing its quorum or lease.
+     */
     private static final int ROUNDS_MIN = 4;
 
     private final NodeTransport transport;
@@ -37,13 +40,16 @@ public final class MasterProbe implements AutoCloseable {
     private final Set<NodeId> masters = ConcurrentHashMap.newKeySet();
     private int rounds;
 
-    /** Opens the verifier's channel, which must not be open. */
+    /** Opens the verifier's channel. The {@link ReplicaVerifier} must be closed. */
     public MasterProbe(GroupName group, NodeTransport transport) {
         this.transport = transport;
         channel = transport.open(ReplicaVerifier.channelName(group), new Listener());
     }
 
-    /** Asks the peers again, and returns whether there has been a healthy master for a while. */
+    /**
+     * Queries the peers, and returns whether a healthy master has responded in several consecutive
+     * rounds.
+     */
     public boolean poll() {
         rounds = masters.stream().anyMatch(health::isHealthy) ? rounds + 1 : 0;
         masters.clear();

@@ -6,7 +6,7 @@ import io.waystation.spi.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What each peer has last reported about its own replica. Thread-safe. */
+/** The health that each peer last reported for its own replica. Thread-safe. */
 final class PeerHealth {
     private final Map<NodeId, State> states = new ConcurrentHashMap<>();
 
@@ -18,7 +18,10 @@ final class PeerHealth {
         states.remove(peer);
     }
 
-    /** Returns whether a peer knows of no damage or divergence; false if it has not reported. */
+    /**
+     * Returns whether a peer's last report showed no damage or divergence; false if it has not
+     * reported.
+     */
     boolean isHealthy(NodeId peer) {
         State state = states.get(peer);
         return state == State.CONSISTENT || state == State.DISPUTED;

@@ -37,16 +37,22 @@ import java.util.concurrent.TimeUnit;
  * own thread and channel; nothing is sent to a node that has not opened the channel. Thread-safe.
  */
 public final class ReplicaVerifier implements AutoCloseable {
-    /** Kind of the alarm; its subject is the diverged replica's node. */
+    /** The kind of the alarm for a diverged replica. Its subject is the replica's node. */
     public static final String ALARM = "REPLICA_DIVERGED";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaVerifier.class);
     static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A rebuild can be over before a console polls, so the master keeps the alarm for a while. */
+    /**
+     * How long the master keeps the alarm raised, because a rebuild can finish before a console
+     * polls.
+     */
     private static final long ALARM_MS = TimeUnit.HOURS.toMillis(1);
 
-    /** Log metadata: the index of a wrong frame (int64). A rebuild removes it with the store. */
+    /**
+     * The log metadata key for the index (int64) of a diverged frame. A rebuild removes it together
+     * with the store.
+     */
     private static final String DIVERGED = "diverged";
 
     private static final int TASKS_MAX = 256;
@@ -65,22 +71,27 @@ public final class ReplicaVerifier implements AutoCloseable {
     private final GroupOptions defaults;
     private volatile @Nullable DivergenceRepair repair;
 
-    /** Changes whenever earlier responses must be ignored. */
+    /**
+     * The id of the current requests. It is incremented whenever earlier responses must be ignored.
+     */
     private long requestId;
 
     private String lastFailure = "";
 
-    /** Messages can arrive before the constructor has the channel. */
+    /** Guards against messages that arrive before the constructor has assigned the channel. */
     private volatile boolean isOpen;
 
     /**
-     * What a repair needs.
+     * The services that a repair uses.
      *
      * @param defaults this node's options for the group
      */
     public record Repairs(Quarantine quarantine, Rebuilds rebuilds, GroupOptions defaults) {}
 
-    /** Starts verifying. Call before a strategy is attached; the store must outlive this. */
+    /**
+     * Starts verifying. Call before a strategy is attached. The store must stay open until the
+     * verifier is closed.
+     */
     public ReplicaVerifier(
             GroupEngine engine,
             GroupStore store,
@@ -112,10 +123,10 @@ public final class ReplicaVerifier implements AutoCloseable {
     }
 
     /**
-     * Blocks until this replica has applied all that is committed now.
+     * Blocks until this replica has applied everything that is committed now.
      *
      * @param masterTimeoutMs how long to wait for a master's response
-     * @param timeoutMs how long to wait in all
+     * @param timeoutMs the total time to wait
      */
     public CatchUpResult awaitCaughtUp(long masterTimeoutMs, long timeoutMs) {
         CatchUp wait = new CatchUp();
@@ -234,7 +245,7 @@ public final class ReplicaVerifier implements AutoCloseable {
     private void accept(NodeId peer, Response response) {
         if (repair == null) {
             if (response.isFromMaster()) {
-                catchUps.forEach(wait -> wait.masterIsAt(response.appliedPosition()));
+                catchUps.forEach(wait -> wait.recordMasterPosition(response.appliedPosition()));
             }
             if (store.damage().isPresent()) {
                 damage.accept(peer, response);
@@ -275,7 +286,7 @@ public final class ReplicaVerifier implements AutoCloseable {
         channel.send(peer, response.encode());
     }
 
-    /** The next round retries whatever fails; a repeated failure is logged once. */
+    /** Runs a step and logs its failure, once if it repeats. The next round retries the step. */
     private void attempt(Runnable step) {
         try {
             step.run();

@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** A client sends to a replica that another has followed as master. */
+/** Tests sends that reach a former master after another replica has taken over. */
 final class SendForwarderTest {
     private static final Permissions NONE = new Permissions(Map.of());
 
@@ -58,7 +58,7 @@ final class SendForwarderTest {
         }
     }
 
-    /** Tells a replica where the master is. */
+    /** Publishes the master's address in a replica's route table. */
     private static void follow(BrokerFixture replica, String address) {
         publish(replica, address, BrokerOptions.Replicas.MASTER_ID);
     }
@@ -76,14 +76,14 @@ final class SendForwarderTest {
     }
 
     @Test
-    void theMasterTakesWhatComesHereInItsOrder() throws Exception {
-        List<CompletableFuture<RemotingCommand>> answers = new ArrayList<>();
+    void forwardsSendsInOrder() throws Exception {
+        List<CompletableFuture<RemotingCommand>> responses = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            answers.add(client.start(send("T", 0, "m" + i, "")));
+            responses.add(client.start(send("T", 0, "m" + i, "")));
         }
         client.channel().sendOneWay(send("T", 0, "m30", ""));
-        for (CompletableFuture<RemotingCommand> answer : answers) {
-            assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+        for (CompletableFuture<RemotingCommand> response : responses) {
+            assertCode(ResponseCode.SUCCESS, response.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
         }
         assertCode(ResponseCode.SUCCESS, client.call(send("T", 0, "m31", "")));
         assertEquals(
@@ -92,7 +92,7 @@ final class SendForwarderTest {
     }
 
     @Test
-    void whoHasSignedItIsKnownToTheMaster() throws Exception {
+    void preservesSignatureWhenForwarding() throws Exception {
         AccessRules rules =
                 new AccessRules(
                         true,
@@ -106,31 +106,31 @@ final class SendForwarderTest {
     }
 
     @Test
-    void refusesWhatIsForTheMasterAlone() throws Exception {
+    void doesNotForwardSendMarkedForMaster() throws Exception {
         assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(direct()));
     }
 
     @Test
-    void refusesWhatTheMasterAsksItsSenderAbout() throws Exception {
+    void doesNotForwardHalfMessage() throws Exception {
         String half = property("TRAN_MSG", "true") + property("PGROUP", "producers");
         assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(send("T", 0, "m", half)));
     }
 
     @Test
-    void twoThatTakeEachOtherForMasterRefuse() throws Exception {
+    void rejectsSendInForwardingLoop() throws Exception {
         depose(master);
         follow(master, old.broker.endpoint());
         assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(send("T", 0, "m", "")));
     }
 
     @Test
-    void whatComesDuringAnElectionWaitsForTheMaster() throws Exception {
+    void sendDuringElectionWaitsForNewMaster() throws Exception {
         publish(old, master.broker.endpoint(), 1);
-        CompletableFuture<RemotingCommand> answer = client.start(send("T", 0, "m", ""));
+        CompletableFuture<RemotingCommand> response = client.start(send("T", 0, "m", ""));
         assertCode(ResponseCode.SERVICE_NOT_AVAILABLE, client.call(direct()));
-        assertFalse(answer.isDone());
+        assertFalse(response.isDone());
         follow(old, master.broker.endpoint());
-        assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+        assertCode(ResponseCode.SUCCESS, response.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
     }
 
     @Test
@@ -140,12 +140,12 @@ final class SendForwarderTest {
             leaving.startHandOver();
             publish(leaving, master.broker.endpoint(), 1);
 
-            CompletableFuture<RemotingCommand> answer = sender.start(send("T", 0, "m", ""));
+            CompletableFuture<RemotingCommand> response = sender.start(send("T", 0, "m", ""));
             // The response to a later request shows that the send has arrived.
             sender.call(send("no such name", 0, "", "").withRemark(SendRequestHeader.FOR_MASTER));
             follow(leaving, master.broker.endpoint());
 
-            assertCode(ResponseCode.SUCCESS, answer.get(10, TimeUnit.SECONDS));
+            assertCode(ResponseCode.SUCCESS, response.get(10, TimeUnit.SECONDS));
             assertEquals(List.of("m"), bodies(master.client().call(pull("g", "T", 0, 0))));
         }
     }
@@ -153,12 +153,12 @@ final class SendForwarderTest {
     @Test
     void aPausedWriteResumesWhenTheHandOverFails() throws Exception {
         master.startHandOver();
-        CompletableFuture<RemotingCommand> answer = master.client().start(direct());
-        assertThrows(TimeoutException.class, () -> answer.get(100, TimeUnit.MILLISECONDS));
+        CompletableFuture<RemotingCommand> response = master.client().start(direct());
+        assertThrows(TimeoutException.class, () -> response.get(100, TimeUnit.MILLISECONDS));
 
         master.abandonHandOver();
 
-        assertCode(ResponseCode.SUCCESS, answer.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
+        assertCode(ResponseCode.SUCCESS, response.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS));
     }
 
     private static RemotingCommand direct() {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Members of consumer groups after an election. */
+/** Tests how a new master waits for consumer group members after an election. */
 class ReturningMembersTest {
     private static final long NOW = Long.MAX_VALUE - 1;
     private static final long LATER = NOW + TimeUnit.SECONDS.toNanos(35);
@@ -16,12 +16,12 @@ class ReturningMembersTest {
     private final ReturningMembers members = new ReturningMembers();
 
     @Test
-    void waitsForNobodyWithoutAnElection() {
+    void doesNotWaitWithoutElection() {
         assertEquals(false, members.isWaitingFor("C", NOW));
     }
 
     @Test
-    void waitsUntilEverybodyThatWasKnownIsBack() {
+    void waitsUntilAllKnownMembersReturn() {
         members.elected(NOW, Map.of("C", Set.of("a", "b")));
         members.settled("C", "a");
         members.settled("C", "new");
@@ -31,7 +31,7 @@ class ReturningMembersTest {
     }
 
     @Test
-    void waitsItsTimeForAGroupOfWhichNobodyWasKnown() {
+    void waitsUntilTimeoutForGroupWithoutKnownMembers() {
         members.elected(NOW, Map.of("C", Set.of()));
         members.settled("C", "a");
         assertEquals(true, members.isWaitingFor("C", LATER - 1));
@@ -45,7 +45,7 @@ class ReturningMembersTest {
     }
 
     @Test
-    void theNextElectionBeginsAnew() {
+    void nextElectionResetsExpectedMembers() {
         members.elected(NOW, Map.of("C", Set.of("a")));
         members.elected(LATER, Map.of("D", Set.of("b")));
         assertEquals(false, members.isWaitingFor("C", LATER));

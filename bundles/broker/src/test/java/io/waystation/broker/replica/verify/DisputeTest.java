@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Which of two differing logs is the wrong one. */
+/** Tests how a dispute decides which of two differing logs has diverged. */
 class DisputeTest {
     private static final Term TERM = Term.of(0, 2, 1);
     private static final FrameDigest RECORD = new FrameDigest(9, TERM, 500, 1);

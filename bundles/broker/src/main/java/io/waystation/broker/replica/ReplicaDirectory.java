@@ -15,31 +15,32 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Knows a replica by the folder of its data: {@code replica-id} is made with the folder, {@code
- * stopped} is there while a clean stop was the last that happened. Open in one process at a time,
- * as its store is.
+ * Maintains a replica's identity in its data directory. The file {@code replica-id} is created with
+ * the directory, and the file {@code stopped} exists only after a clean shutdown. Like the store,
+ * the directory is used by one process at a time.
  */
-public final class ReplicaFolder {
+public final class ReplicaDirectory {
     private static final String ID = "replica-id";
     private static final String STOPPED = "stopped";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path DISKS = Path.of("/dev/disk/by-uuid");
     private static final int ID_BYTES_MAX = 200;
 
-    private final Path folder;
+    private final Path directory;
     private final ReplicaIdentity identity;
 
     /**
-     * Begins a life of the replica; durable on return.
+     * Starts a new incarnation of the replica: loads or creates its identity, and durably removes
+     * the clean-shutdown marker.
      *
-     * @param folder of its store, which is open
-     * @param forcesToDevice whether what the store calls durable survives a power cut
-     * @throws WaystationException ({@code FATAL}) when it cannot be read or written
+     * @param directory the directory of the open store
+     * @param forcesToDevice whether data that the store reports as durable survives a power failure
+     * @throws WaystationException ({@code FATAL}) if the files cannot be read or written
      */
-    public ReplicaFolder(Path folder, boolean forcesToDevice) {
-        this.folder = folder;
+    public ReplicaDirectory(Path directory, boolean forcesToDevice) {
+        this.directory = directory;
         try {
-            Path marker = folder.resolve(STOPPED);
+            Path marker = directory.resolve(STOPPED);
             boolean stoppedCleanly = Files.exists(marker);
             identity =
                     new ReplicaIdentity(
@@ -54,17 +55,17 @@ public final class ReplicaFolder {
         return identity;
     }
 
-    /** The store is closed, and all of it is durable. */
+    /** Writes the clean-shutdown marker. Call only after the store is closed and durable. */
     public void stoppedCleanly() {
         try {
-            DurableFiles.replace(folder.resolve(STOPPED), file -> {});
+            DurableFiles.replace(directory.resolve(STOPPED), file -> {});
         } catch (IOException e) {
             throw failed("the clean-shutdown marker", e);
         }
     }
 
     private String replicaId() throws IOException {
-        Path path = folder.resolve(ID);
+        Path path = directory.resolve(ID);
         if (!Files.exists(path)) {
             byte[] id = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
             DurableFiles.replace(path, id);
@@ -78,11 +79,11 @@ public final class ReplicaFolder {
     }
 
     /**
-     * What is the same after a restart of the machine and another when the disk is: the file
-     * system's UUID, or where there is none the name of what is mounted.
+     * Returns an id that is stable across reboots and changes with the disk: the file system's UUID
+     * or, if there is none, the type and name of the mount.
      */
     private String diskId() throws IOException {
-        FileStore disk = Files.getFileStore(folder);
+        FileStore disk = Files.getFileStore(directory);
         Path device = Path.of(disk.name());
         if (device.isAbsolute() && Files.exists(device) && Files.isDirectory(DISKS)) {
             Path target = device.toRealPath();
@@ -97,15 +98,18 @@ public final class ReplicaFolder {
         return disk.type() + ":" + disk.name();
     }
 
-    /** Where the system does not tell it, each start counts as one after a power cut. */
+    /**
+     * Returns the kernel's boot id. If it is unavailable, returns a random id, so that every start
+     * is treated as following a power failure.
+     */
     private static String bootId() throws IOException {
         return Files.isReadable(BOOT_ID)
                 ? Files.readString(BOOT_ID).strip()
                 : UUID.randomUUID().toString();
     }
 
-    private WaystationException failed(String what, IOException e) {
+    private WaystationException failed(String subject, IOException e) {
         return new WaystationException(
-                Category.FATAL, "In " + folder + " " + what + " failed: " + e, e);
+                Category.FATAL, "In " + directory + " " + subject + " failed: " + e, e);
     }
 }

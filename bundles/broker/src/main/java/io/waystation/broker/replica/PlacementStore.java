@@ -16,22 +16,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Remembers, beside the groups' folders, which nodes have a replica of a group since that was
- * changed by command: {@code GROUP.members}, names between {@code +}. Failures are {@code FATAL}.
+ * Persists the members of each group whose placement was changed by a command. The file {@code
+ * GROUP.members}, next to the groups' directories, lists the node ids separated by {@code +}. I/O
+ * errors are {@code FATAL}.
  */
-public final class PlacementFolder {
+public final class PlacementStore {
     private static final String MEMBERS = ".members";
 
-    private final Path folder;
+    private final Path directory;
 
-    /**
-     * @param folder of all groups of the node
-     */
-    public PlacementFolder(Path folder) {
-        this.folder = folder;
+    /** Creates an instance for the directory that contains the stores of all groups. */
+    public PlacementStore(Path directory) {
+        this.directory = directory;
     }
 
-    /** What was kept last; empty: the node's settings hold. */
+    /** Returns the members that were last saved, or empty if the node's settings apply. */
     public Optional<List<NodeId>> members(GroupName group) {
         Path file = file(group);
         try {
@@ -46,12 +45,12 @@ public final class PlacementFolder {
         }
     }
 
-    /** Durable on return. */
-    public void keep(GroupName group, List<NodeId> members) {
+    /** Saves a group's members durably. */
+    public void save(GroupName group, List<NodeId> members) {
         String names = members.stream().map(NodeId::value).collect(Collectors.joining("+"));
         byte[] text = (names + "\n").getBytes(StandardCharsets.US_ASCII);
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             DurableFiles.replace(file(group), text);
         } catch (IOException e) {
             throw failed(file(group), e);
@@ -59,7 +58,7 @@ public final class PlacementFolder {
     }
 
     private Path file(GroupName group) {
-        return folder.resolve(group.value() + MEMBERS);
+        return directory.resolve(group.value() + MEMBERS);
     }
 
     private static WaystationException failed(Path path, IOException e) {

@@ -25,22 +25,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is kept of tails that were cut off. */
-class QuarantineFolderTest {
+/** Tests how truncated log tails are quarantined. */
+class QuarantineDirectoryTest {
     private static final Term OLD = Term.of(0, 0, 1);
     private static final Term NEW = Term.of(0, 0, 2);
     private static final int TIME_MS = 1_000_000;
 
-    private final Path folder;
+    private final Path directory;
     private final QuarantineFolder quarantine;
 
-    QuarantineFolderTest(@TempDir Path temporary) {
-        folder = temporary.resolve("quarantine");
-        quarantine = new QuarantineFolder(folder, 10_000);
+    QuarantineDirectoryTest(@TempDir Path temporary) {
+        directory = temporary.resolve("quarantine");
+        quarantine = new QuarantineFolder(directory, 10_000);
     }
 
     @Test
-    void keepsFramesAsTheyWere() throws IOException {
+    void storesFramesUnchanged() throws IOException {
         List<LogFrame> tail = List.of(start(7), record(8), record(9));
         quarantine.keep(NEW, tail);
         QuarantinedTail kept = quarantine.list().getFirst();
@@ -57,7 +57,7 @@ class QuarantineFolderTest {
     }
 
     @Test
-    void handsOverNoMoreThanIsWanted() throws IOException {
+    void stopsWhenVisitorReturnsFalse() throws IOException {
         quarantine.keep(NEW, List.of(start(7), record(8), record(9)));
         List<Long> read = new ArrayList<>();
         quarantine
@@ -96,10 +96,10 @@ class QuarantineFolderTest {
     }
 
     @Test
-    void refusesWhatItHasNoRoomFor() throws IOException {
+    void rejectsTailBeyondSizeLimit() throws IOException {
         GroupAlarms alarms =
                 new GroupAlarms(new GroupName("g"), new ThreadEnvironment((_, _) -> {}).clock());
-        QuarantineFolder small = new QuarantineFolder(folder, 300).reportingTo(alarms);
+        QuarantineFolder small = new QuarantineFolder(directory, 300).reportingTo(alarms);
         small.keep(NEW, List.of(record(8)));
         WaystationException refused =
                 assertThrows(
@@ -115,7 +115,7 @@ class QuarantineFolderTest {
     }
 
     @Test
-    void tellsADamagedFile() throws IOException {
+    void detectsDamagedFile() throws IOException {
         quarantine.keep(NEW, List.of(record(8)));
         Path file = quarantine.list().getFirst().file();
         byte[] bytes = Files.readAllBytes(file);
@@ -129,7 +129,7 @@ class QuarantineFolderTest {
         return new LogFrame(index, OLD, FrameKind.NO_OP, ByteBuffer.allocate(0));
     }
 
-    /** With one message. */
+    /** Returns a frame that contains one message. */
     private static LogFrame record(long index) {
         BatchBuilder builder = new BatchBuilder(256);
         builder.begin(100 * index, TIME_MS + index);

@@ -7,8 +7,8 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineFolder;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.broker.replica.Rebuilds;
+import io.waystation.broker.replica.ReplicaDirectory;
 import io.waystation.broker.replica.ReplicaDisks;
-import io.waystation.broker.replica.ReplicaFolder;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
 import io.waystation.spi.NodeId;
@@ -27,13 +27,13 @@ import io.waystation.spi.transport.NodeChannel;
 import java.nio.ByteBuffer;
 
 /**
- * What a replica is given by its node: a channel to the others, ways to the controller, an identity
- * and a quarantine in the folder of its data. Thread-safe.
+ * The node resources of one member of a replicated group: a channel to the other replicas, a
+ * controller session, and the identity and quarantine in its data directory. Thread-safe.
  */
-final class ReplicaHome implements AutoCloseable {
+final class ReplicaResources implements AutoCloseable {
     private final BrokerOptions options;
     private final MastershipProvider controllers;
-    private final ReplicaFolder folder;
+    private final ReplicaDirectory directory;
     private final QuarantineFolder quarantine;
     private final NodeChannel channel;
     private final MessageLog log;
@@ -46,26 +46,31 @@ final class ReplicaHome implements AutoCloseable {
     private Mastership mastership = Mastership.NONE;
 
     /**
-     * @param engine takes what the other replicas send
-     * @param store open as long as this is
+     * Opens the channel and starts the replica's services.
+     *
+     * @param engine receives the messages from the other replicas
+     * @param store must stay open until this object is closed
      */
-    ReplicaHome(BrokerOptions options, NodeServices node, GroupEngine engine, GroupStore store) {
+    ReplicaResources(
+            BrokerOptions options, NodeServices node, GroupEngine engine, GroupStore store) {
         this.log = store.log();
         this.control = engine.control();
         this.site = engine.site();
         this.options = options;
         this.controllers = node.controllers();
-        this.folder = new ReplicaFolder(options.folder(), options.replicas().forcesToDevice());
+        this.directory =
+                new ReplicaDirectory(options.directory(), options.replicas().forcesToDevice());
         this.quarantine =
                 new QuarantineFolder(
-                                options.folder().resolve(QuarantineFolder.NAME),
+                                options.directory().resolve(QuarantineFolder.NAME),
                                 options.replicas().quarantineBytesMax())
                         .reportingTo(engine.alarms());
-        this.channel = node.transport().open("group/" + options.group(), new ToEngine(engine));
+        this.channel =
+                node.transport().open("group/" + options.group(), new EngineListener(engine));
         this.copies =
                 new StoreCopies(
                         options.group(),
-                        options.folder(),
+                        options.directory(),
                         store,
                         node.transport(),
                         node.environment(),
@@ -94,30 +99,36 @@ final class ReplicaHome implements AutoCloseable {
         return verifier;
     }
 
-    /** Whether the replica's data is that of an id. */
+    /** Returns whether the given id is the replica id stored with this replica's data. */
     boolean isReplica(String id) {
-        return folder.identity().replicaId().equals(id);
+        return directory.identity().replicaId().equals(id);
     }
 
-    /** For the next life of the replica, by a strategy; that before it is over. */
+    /**
+     * Creates the ports for a new incarnation of the replica under a strategy, and ends the
+     * previous incarnation's controller session.
+     */
     synchronized ReplicaPorts ports(String strategy) {
         mastership.leave();
         mastership =
                 controllers.open(
                         options.group(),
-                        folder.identity(),
+                        directory.identity(),
                         () -> LogEnd.of(log.bounds()),
                         options.ownOptions(strategy));
         return new ReplicaPorts(
                 options.replicas().options(), channel::send, mastership, quarantine(mastership));
     }
 
-    /** This replica takes messages as master. */
-    synchronized void serves(Term term) {
+    /** Reports to the controller that this replica accepts messages as master in the given term. */
+    synchronized void reportServing(Term term) {
         mastership.serves(term);
     }
 
-    /** Keeps what is cut off the log, and tells how much it is. */
+    /**
+     * Returns a quarantine that saves truncated log tails and reports their message count to the
+     * controller.
+     */
     private Quarantine quarantine(Mastership controller) {
         return new Quarantine() {
             @Override
@@ -142,21 +153,21 @@ final class ReplicaHome implements AutoCloseable {
     }
 
     /**
-     * Has another replica become master.
+     * Requests that another replica becomes master.
      *
-     * @return whether it is tried
+     * @return whether a handover was started
      */
     synchronized boolean handOver() {
         return mastership.handOver();
     }
 
     /**
-     * Records that the store is closed and durable, unless that would hide an earlier crash from
-     * the controller: the crash may have cost the end of the log.
+     * Records a clean shutdown, unless that would hide an earlier crash from the controller. Such a
+     * crash may have lost the end of the log.
      */
     void stoppedCleanly() {
-        if (folder.identity().stoppedCleanly() || control.hasReachedController()) {
-            folder.stoppedCleanly();
+        if (directory.identity().stoppedCleanly() || control.hasReachedController()) {
+            directory.stoppedCleanly();
         }
     }
 
@@ -169,7 +180,7 @@ final class ReplicaHome implements AutoCloseable {
         channel.close();
     }
 
-    private record ToEngine(GroupEngine engine) implements ChannelListener {
+    private record EngineListener(GroupEngine engine) implements ChannelListener {
         @Override
         public void received(NodeId from, ByteBuffer message) {
             engine.receive(
