@@ -46,9 +46,9 @@
  *       intersects the majority that agrees to an election. Voters change one at a time, so this
  *       also holds across consecutive {@linkplain VoterSet voter sets}.
  *   <li>Each election starts a term above the group's term and those of all reported logs.
- *   <li>Only the current master, at the current group version, can add a replica to the in-sync
- *       set. A replica that registers with other data or a possibly lost tail leaves the set. If it
- *       was the last, the election waits for the former members ({@link GroupRecord.Phase}).
+ *   <li>Only the current master, at the current group version, can request another in-sync set. A
+ *       replica that registers with other data or a possibly lost tail leaves the set. If it was
+ *       the last, the election waits for the former members ({@link GroupRecord.Phase}).
  *   <li>A replica outside the in-sync set is elected only with an operator's {@link
  *       GroupCommand.PermitUnclean}.
  *   <li>An election that may lose entries starts a new term generation and continues above the
