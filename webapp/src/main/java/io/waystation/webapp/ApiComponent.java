@@ -31,7 +31,10 @@ import java.util.List;
 public final class ApiComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ApiComponent.class);
 
-    /** Tells the local command line where the API is; the READY line lists only roles. */
+    /**
+     * The file from which the local command line reads the API's URL, because the READY line lists
+     * only roles.
+     */
     private final Path urlFile;
 
     private @Nullable HttpListener listener;
@@ -59,7 +62,10 @@ public final class ApiComponent {
         }
     }
 
-    /** Accounts come from the controller, where an unauthenticated peer could create one. */
+    /**
+     * Requires a cluster secret in a cluster. Accounts are stored in the controller, where an
+     * unauthenticated peer could create one.
+     */
     private static void checkPeersAreAuthenticated(ConsoleComponent.Settings settings) {
         if (settings.cluster_nodes().length > 0 && settings.cluster_secret().isEmpty()) {
             throw new IllegalStateException("api.port requires cluster.secret in a cluster");

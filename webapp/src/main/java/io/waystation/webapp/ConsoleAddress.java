@@ -11,33 +11,39 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where the console listens, and how.
+ * The address and protocol of the console.
  *
- * @param bind where the port is opened
- * @param host by which browsers reach it
- * @param isOpen whether other machines reach it
- * @param isSecure whether it speaks HTTPS; on loopback only if it was asked for
+ * @param bind the local address to bind
+ * @param host the host name by which browsers reach the console
+ * @param isOpen whether the console is reachable from other machines
+ * @param isSecure whether it uses HTTPS; on loopback, only if explicitly configured
  */
 record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isSecure) {
 
     /**
-     * @throws IllegalStateException with a message for the operator
+     * Derives the address from the node's settings.
+     *
+     * @throws IllegalStateException if the bind address cannot be resolved
      */
     static ConsoleAddress of(ConsoleComponent.Settings settings) {
-        boolean isOwn = !settings.console_address().isEmpty();
-        String name = isOwn ? settings.console_address() : settings.bind_address();
-        InetAddress bind = resolve(name, isOwn ? "console.address" : "bind.address");
+        boolean hasConsoleAddress = !settings.console_address().isEmpty();
+        String name = hasConsoleAddress ? settings.console_address() : settings.bind_address();
+        InetAddress bind = resolve(name, hasConsoleAddress ? "console.address" : "bind.address");
         boolean isOpen = !bind.isLoopbackAddress();
-        String host = isOwn && !bind.isAnyLocalAddress() ? name : settings.advertised_address();
+        String host =
+                hasConsoleAddress && !bind.isAnyLocalAddress()
+                        ? name
+                        : settings.advertised_address();
         if (host.isEmpty()) {
             host = name;
         }
-        boolean isWanted = settings.console_tls() || !settings.console_tls_keystore().isEmpty();
+        boolean isTlsRequested =
+                settings.console_tls() || !settings.console_tls_keystore().isEmpty();
         return new ConsoleAddress(
                 bind,
-                isOpen && isLoopback(host) ? ownName() : host,
+                isOpen && isLoopback(host) ? localHostName() : host,
                 isOpen,
-                isWanted || (isOpen && !settings.console_insecure()));
+                isTlsRequested || (isOpen && !settings.console_insecure()));
     }
 
     private static InetAddress resolve(String name, String setting) {
@@ -52,7 +58,7 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
         return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
-    private static String ownName() {
+    private static String localHostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
@@ -60,7 +66,7 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
         }
     }
 
-    /** Names and addresses that a certificate for it has to have. */
+    /** Returns the host names and addresses that the console's certificate must cover. */
     Set<String> hosts() {
         Set<String> hosts = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", host));
         if (!bind.isAnyLocalAddress()) {
@@ -75,7 +81,7 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
         return (isSecure ? "https://" : "http://") + name + ":" + port;
     }
 
-    /** One line for whoever starts the node. */
+    /** Returns the startup note that describes how the console is exposed. */
     String note(@Nullable ServerKey key) {
         if (key != null) {
             return (isOpen ? "open to other machines" : "for this machine only")

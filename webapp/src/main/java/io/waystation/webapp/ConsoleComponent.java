@@ -16,8 +16,8 @@ import org.osgi.service.component.annotations.Reference;
 import java.util.Map;
 
 /**
- * Runs the console on a node that has the role. The port is open when the constructor returns; the
- * web application is built by a thread of its own.
+ * Runs the console on a node with the console role. The port is open when the constructor returns,
+ * and the web application starts on a background thread.
  */
 @Component(
         service = {},
@@ -26,7 +26,10 @@ import java.util.Map;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class ConsoleComponent {
 
-    /** Of the node; DS turns {@code _} into {@code .}. */
+    /**
+     * The node's settings. Declarative Services maps {@code _} in method names to {@code .} in
+     * keys.
+     */
     public @interface Settings {
         String bind_address();
 
@@ -34,7 +37,7 @@ public final class ConsoleComponent {
 
         String node_id();
 
-        /** Absolute path of the node's data. */
+        /** Returns the absolute path of the node's data directory. */
         String data_folder();
 
         String console_address();
@@ -66,7 +69,9 @@ public final class ConsoleComponent {
     private final ServiceRegistration<ConsoleComponent> registration;
 
     /**
-     * @param api not activated yet; the listener does that in the background
+     * Opens the console's port and reports the role as ready.
+     *
+     * @param api a reference to the API service, which the listener activates in the background
      */
     @Activate
     public ConsoleComponent(

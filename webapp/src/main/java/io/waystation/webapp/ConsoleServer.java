@@ -50,10 +50,10 @@ import java.util.concurrent.TimeUnit;
 
 import javax.management.JMException;
 
-/** The web server with the web application on it. */
+/** The embedded Jetty server that hosts the console and the HTTP API. */
 public final class ConsoleServer {
 
-    /** Where views find {@link Management}. */
+    /** The servlet context attribute that holds {@link Management}. */
     public static final String MANAGEMENT = Management.class.getName();
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -61,9 +61,9 @@ public final class ConsoleServer {
     private static final int THREADS_MAX = 40;
     private static final int THREADS_MIN = 4;
     private static final int IDLE_SESSION_S = (int) TimeUnit.MINUTES.toSeconds(30);
-    private static final long STOP_MS_MAX = 2_000;
+    private static final long STOP_TIMEOUT_MS = 2_000;
 
-    /** How long a browser asks this host by HTTPS alone, after it has done so once. */
+    /** The HTTP Strict Transport Security (HSTS) max-age, in seconds. */
     private static final long STRICT_TRANSPORT_S = TimeUnit.DAYS.toSeconds(180);
 
     private final Server server;
@@ -75,10 +75,10 @@ public final class ConsoleServer {
     }
 
     /**
-     * Starts it on a port that is open. What it embeds finds its classes by the thread's class
-     * loader.
+     * Starts the server on a bound channel. Sets the thread's context class loader meanwhile,
+     * because the embedded libraries load their classes through it.
      *
-     * @param key of HTTPS; null: plain HTTP
+     * @param key the HTTPS key, or null for plain HTTP
      * @param areMetricsOpen whether direct loopback requests for metrics need no token
      * @param hasConsole false to serve only the API, metrics and health checks
      */
@@ -109,7 +109,7 @@ public final class ConsoleServer {
                             : new ServletContextHandler("/");
             addApi(context, api, areMetricsOpen);
             server.setHandler(handler(context, key != null));
-            server.setStopTimeout(STOP_MS_MAX);
+            server.setStopTimeout(STOP_TIMEOUT_MS);
             server.start();
             return new ConsoleServer(server, ticker);
         } finally {
@@ -123,7 +123,10 @@ public final class ConsoleServer {
         return http;
     }
 
-    /** A small share of the process's file descriptors, so that the stores never lack them. */
+    /**
+     * Returns the connection limit: a small share of the process's file descriptors, so that the
+     * stores never run out of them.
+     */
     private static int connectionsMax() {
         try {
             long descriptors =
@@ -143,11 +146,15 @@ public final class ConsoleServer {
         return new ServerConnector(server, 1, 1, new HttpConnectionFactory(http()));
     }
 
-    /** Who comes with plain HTTP is told, on the same port, to come again with HTTPS. */
+    /**
+     * Creates an HTTPS connector that also accepts plain HTTP on the same port, so that such
+     * requests can be redirected.
+     */
     private static ServerConnector secure(Server server, int port, ServerKey key) {
         HttpConfiguration configuration = http();
         configuration.setSecurePort(port);
-        // Any name will do that a browser has accepted the certificate for.
+        // Disable the SNI host check: any host name for which the browser accepted the certificate
+        // is allowed.
         configuration.addCustomizer(
                 new SecureRequestCustomizer(false, false, STRICT_TRANSPORT_S, false));
         HttpConnectionFactory http = new HttpConnectionFactory(configuration);
@@ -175,7 +182,7 @@ public final class ConsoleServer {
         sessions.setMaxInactiveInterval(IDLE_SESSION_S);
         sessions.getSessionCookieConfig().setName("waystation-session");
         sessions.getSessionCookieConfig().setSecure(isSecure);
-        // What would be found by a scan of the class path is named: there is none in a bundle.
+        // List the classes explicitly, because there is no class path scanning inside a bundle.
         initialize(context, new LookupServletContainerInitializer(), LookupInitializer.class);
         initialize(context, new RouteRegistryInitializer(), Views.ROUTES);
         initialize(

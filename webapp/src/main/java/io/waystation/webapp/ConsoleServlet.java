@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.URL;
 
-/** Finds the static files of what is embedded in the bundle. */
+/**
+ * The Vaadin servlet, extended to load static resources from the libraries embedded in this bundle.
+ */
 final class ConsoleServlet extends VaadinServlet {
 
     private static final long serialVersionUID = 1;
@@ -34,7 +36,7 @@ final class ConsoleServlet extends VaadinServlet {
                     }
                 };
         service.init();
-        service.addSessionInitListener(CurrentUser::returnIfPossible);
+        service.addSessionInitListener(CurrentUser::resumeSession);
         return service;
     }
 }

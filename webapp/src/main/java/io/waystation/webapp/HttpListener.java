@@ -25,15 +25,18 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * An open port and the web server behind it, which starts in the background. Connections wait in
- * the port's backlog until then. Thread-safe.
+ * A bound port and its web server, which starts in the background. Connections wait in the port's
+ * backlog until then. Thread-safe.
  */
 final class HttpListener {
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
     private static final int BACKLOG = 128;
-    private static final long STOP_MS_MAX = 10_000;
+    private static final long STOP_TIMEOUT_MS = 10_000;
 
-    /** How long the console waits for each other role; a long recovery must not hide it. */
+    /**
+     * How long the console waits for each other role to start. The wait is limited so that the
+     * console is available during a long recovery.
+     */
     private static final long ROLE_WAIT_MS_MAX = 15_000;
 
     private final Settings settings;
@@ -48,7 +51,10 @@ final class HttpListener {
     private volatile boolean isClosed;
 
     /**
-     * @throws IllegalStateException with a message for the operator
+     * Binds the console port, or the API port if {@code hasConsole} is false.
+     *
+     * @throws IllegalStateException if the address, key or port is unusable; the message is for the
+     *     operator
      */
     HttpListener(Settings settings, boolean hasConsole, NodeTls tls) {
         this.settings = settings;
@@ -67,7 +73,7 @@ final class HttpListener {
         if (settings.console_tls_keystore().isEmpty()) {
             return ServerKey.ofNode(
                     tls,
-                    SelfSignedCertificate.in(
+                    SelfSignedCertificate.loadOrCreate(
                             data.resolve("console-tls"), settings.node_id(), address.hosts()));
         }
         return ServerKey.configured(
@@ -103,7 +109,10 @@ final class HttpListener {
         return address.note(key);
     }
 
-    /** Starts a console once the other roles run, and a bare API at its first connection. */
+    /**
+     * Starts the server in the background: with a console once the other roles are running, and
+     * otherwise at the first connection.
+     */
     synchronized void start(BundleContext context, ServiceReference<HttpApi> api) {
         starter = Thread.ofPlatform().daemon().name("console-start").start(() -> run(context, api));
     }
@@ -123,7 +132,8 @@ final class HttpListener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            // A stop closes the port and the services under a slow start.
+            // Failures are expected during shutdown, which closes the port and services while a
+            // slow start is still running.
             if (!isClosed) {
                 LOG.error("Failed to start the web server", e);
             }
@@ -143,7 +153,7 @@ final class HttpListener {
         }
     }
 
-    /** Also returns when interrupted. */
+    /** Blocks until a connection is pending or the thread is interrupted. */
     private void awaitConnection() throws IOException {
         try (Selector selector = Selector.open()) {
             port.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
@@ -156,7 +166,7 @@ final class HttpListener {
 
         ConsoleServer started =
                 ConsoleServer.start(port, api, key, settings.metrics_openToLoopback(), hasConsole);
-        if (!keep(started)) {
+        if (!publishServer(started)) {
             started.stop();
         } else if (hasConsole) {
             LOG.info("Console at {}", url);
@@ -173,7 +183,7 @@ final class HttpListener {
         return isStarting;
     }
 
-    private synchronized boolean keep(ConsoleServer started) {
+    private synchronized boolean publishServer(ConsoleServer started) {
         server = started;
         return !isClosed;
     }
@@ -185,7 +195,8 @@ final class HttpListener {
             isClosed = true;
             running = server;
             thread = starter;
-            // H2 and Vaadin do not survive an interrupt while they initialize.
+            // Interrupt the thread only while it waits, because an interrupt breaks the
+            // initialization of H2 and Vaadin.
             if (thread != null && !isStarting) {
                 thread.interrupt();
             }
@@ -193,7 +204,7 @@ final class HttpListener {
         if (running != null) {
             running.stop();
         } else if (thread != null) {
-            thread.join(STOP_MS_MAX);
+            thread.join(STOP_TIMEOUT_MS);
         }
         closePort();
     }

@@ -9,13 +9,12 @@ import jakarta.servlet.http.HttpServletResponse;
 
 import java.io.IOException;
 
-/** What the browser is told to refuse. */
+/** A servlet filter that adds browser security headers to every response. */
 final class SecurityHeaders implements Filter {
 
     /**
-     * Everything comes from this node alone, and no other page can frame it. The component library
-     * writes scripts into its pages and evaluates what the server sends it, so those two are
-     * allowed.
+     * The Content Security Policy: resources load only from this node, and no page may frame the
+     * console. Inline scripts and eval are allowed because Vaadin requires both.
      */
     private static final String POLICY =
             String.join(

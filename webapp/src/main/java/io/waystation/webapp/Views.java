@@ -34,7 +34,7 @@ import io.waystation.webapp.ui.setup.WelcomeView;
 import io.waystation.webapp.ui.site.SitesView;
 import io.waystation.webapp.ui.topology.TopologyView;
 
-/** All of them. */
+/** The list of all routed views, which are registered explicitly. */
 final class Views {
 
     static final Class<?>[] ROUTES = {

@@ -1,9 +1,10 @@
 /**
- * The console: a web application on an embedded web server.
+ * The console: a Vaadin web application on an embedded Jetty server.
  *
- * <p>{@link io.waystation.webapp.ConsoleComponent} opens the port at once and builds the rest
- * behind it, so that it keeps no node waiting; who connects earlier waits. Views call {@link
- * io.waystation.management.service.Management} and know nothing but how things look.
+ * <p>{@link io.waystation.webapp.ConsoleComponent} opens the port immediately and starts the
+ * application in the background, so it does not delay the node's start. Early connections wait in
+ * the backlog. Views call {@link io.waystation.management.service.Management} and contain only
+ * presentation logic.
  */
 @NullMarked
 package io.waystation.webapp;

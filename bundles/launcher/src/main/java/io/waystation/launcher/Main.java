@@ -110,11 +110,14 @@ public final class Main extends RootCommand {
         line.<RootCommand>getCommand().setUsesStandardOutput(usesStandardOutput);
         HelpCommand.joinSentences(line);
         return line.setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler(Main::explain)
+                .setExecutionExceptionHandler(Main::handleException)
                 .setUsageHelpWidth(100);
     }
 
-    /** Returns the command that the first argument names, unless it lists the other commands. */
+    /**
+     * Returns the command that the first argument names. Returns empty for help and completion,
+     * which need the model of all commands.
+     */
     private static Optional<Class<?>> selfContainedCommand(String... args) {
         if (args.length == 0) {
             return Optional.empty();
@@ -126,19 +129,19 @@ public final class Main extends RootCommand {
     }
 
     /** Prints an expected failure as a message, and an internal error with its stack trace. */
-    private static int explain(
+    private static int handleException(
             Exception exception, CommandLine line, CommandLine.ParseResult parsed) {
         PrintWriter err = line.getErr();
         return switch (exception) {
-            case ConfigurationException e -> say(err, e, ExitCode.BAD_USAGE);
-            case AlreadyRunningException e -> say(err, e, ExitCode.ALREADY_RUNNING);
-            case StartException e -> say(err, e, ExitCode.FAILED);
-            case WaystationException e -> say(err, e, ExitCode.FAILED);
-            case io.waystation.spi.WaystationException e -> say(err, e, ExitCode.FAILED);
-            case ApiException e -> say(err, e, ExitCode.FAILED);
-            case ClusterException e -> say(err, e, ExitCode.FAILED);
+            case ConfigurationException e -> printError(err, e, ExitCode.BAD_USAGE);
+            case AlreadyRunningException e -> printError(err, e, ExitCode.ALREADY_RUNNING);
+            case StartException e -> printError(err, e, ExitCode.FAILED);
+            case WaystationException e -> printError(err, e, ExitCode.FAILED);
+            case io.waystation.spi.WaystationException e -> printError(err, e, ExitCode.FAILED);
+            case ApiException e -> printError(err, e, ExitCode.FAILED);
+            case ClusterException e -> printError(err, e, ExitCode.FAILED);
             case FileSystemException e ->
-                    say(err, new StartException(FileErrors.describe(e)), ExitCode.FAILED);
+                    printError(err, new StartException(FileErrors.describe(e)), ExitCode.FAILED);
             default -> {
                 exception.printStackTrace(err);
                 yield ExitCode.FAILED;
@@ -146,7 +149,7 @@ public final class Main extends RootCommand {
         };
     }
 
-    private static int say(PrintWriter err, Exception exception, int exitCode) {
+    private static int printError(PrintWriter err, Exception exception, int exitCode) {
         Objects.requireNonNullElse(exception.getMessage(), exception.toString())
                 .lines()
                 .forEach(text -> err.println("waystation: " + ControlCharacters.escape(text)));

@@ -49,14 +49,14 @@ class RootCommand implements Runnable, GlobalOptions {
             usageHelp = true,
             scope = ScopeType.INHERIT,
             description = "Shows the help for this command.")
-    @SuppressWarnings("UnusedVariable") // read by the command line
+    @SuppressWarnings("UnusedVariable") // Picocli reads this field.
     private boolean help;
 
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
             description = "Prints the version.")
-    @SuppressWarnings("UnusedVariable") // read by the command line
+    @SuppressWarnings("UnusedVariable") // Picocli reads this field.
     private boolean version;
 
     /** False when the caller redirects the output. */

@@ -1,23 +1,10 @@
 /**
- * Boots one node and is its command line: {@code waystation run|start|stop|status|version}.
- *
- * <p>Everything here is on the JVM's class path, outside the container. Nothing of ours is exported to bundles: they
- * meet the launcher through OSGi alone, in five places.
- *
- * <h2>1. Where a bundle lies</h2>
- *
- * {@code bundles/<level>-<word>/*.jar} of the installed tree is installed at start level {@code <level>}: 10 container,
- * 20 libraries, 30 ours. A jar in {@code plugins/} (of the installed tree or of the home) is installed, updated and
- * removed while the node runs, at level 40. A bundle of {@code bundles/} that cannot start ends the node with exit
- * code 1; a plugin that cannot is named in the log and harms nobody else.
- *
+ * Boots one node and provides its command line: {@code waystation run|start|stop|status|version}.
+ * <p>The launcher runs on the JVM's class path, outside the OSGi container, and exports none of its packages to bundles. Bundles interact with it only through OSGi, in the five ways below.
+ * <h2>1. Bundle locations</h2>
+ * <p>The jars in {@code bundles/<level>-<name>/} of the installation are installed at start level {@code <level>}: 10 for the container, 20 for libraries and 30 for Waystation. Jars in {@code plugins/} of the installation or the home directory are installed, updated and removed at run time, at level 40. If a bundle in {@code bundles/} fails to start, the node exits with code 1. A plugin that fails to start is logged and does not affect other bundles.
  * <h2>2. Settings</h2>
- *
- * {@link io.waystation.spi.settings.catalog.SettingsCatalog} declares each setting with its type, default and description.
- * Before level 20 starts, the launcher writes all of them into ConfigurationAdmin, under {@code io.waystation.node} and
- * each role's PID, with property names as in the file and values typed (a port or whole number is an {@code Integer} or {@code
- * Long}, a list a {@code String[]}, the rest {@code String} or {@code Boolean}). A component asks for them:
- *
+ * <p>{@link io.waystation.spi.settings.catalog.SettingsCatalog} declares each setting with its type, default and description. Before level 20 starts, the launcher writes all settings to ConfigurationAdmin, under {@code io.waystation.node} and each role's PID. Property names are those of the settings file. Values are typed: a port or integer is an {@code Integer} or {@code Long}, a list is a {@code String[]}, and the rest are {@code String} or {@code Boolean}. A component declares the settings that it needs:
  * <pre>{@code
  * @Component(
  *         configurationPid = {"io.waystation.node", "io.waystation.broker"},
@@ -26,57 +13,33 @@
  *     @interface Settings {
  *         String node_id();            // node.id
  *         String bind_address();       // bind.address
- *         String advertised_address(); // advertised.address, or bind.address where that is not set
- *         String data_folder();        // absolute path of <home>/data: make a folder of your own in it
- *         int broker_port();           // broker.port; 0 = choose one
+ *         String advertised_address(); // advertised.address; defaults to bind.address
+ *         String data_folder();        // absolute path of <home>/data; use a subdirectory
+ *         int broker_port();           // broker.port; 0 selects a free port
  *     }
- *
  *     @Activate
  *     public BrokerComponent(Settings settings, BundleContext context) { ... }
  * }
  * }</pre>
- *
- * A configuration whose PID is the name of a role ({@code io.waystation.nameserver}, {@code .broker}, {@code .console})
- * exists only on a node with that role in {@code node.roles}: with {@code REQUIRE} the role's components stay quiet
- * elsewhere.
- *
+ * <p>A role's configuration ({@code io.waystation.nameserver}, {@code .broker} or {@code .console}) exists only if the role is in {@code node.roles}. With {@code REQUIRE}, the role's components therefore stay inactive on other nodes.
  * <h2>3. Readiness</h2>
- *
- * A bundle that brings a role says so in its manifest: {@code Waystation-Role: broker} (in its {@code bnd.bnd}). Once
- * its ports are open, its component registers any service, for instance itself, with the properties
- *
+ * <p>A bundle that provides a role declares it in its {@code bnd.bnd}, as in {@code Waystation-Role: broker}. Once its ports are open, its component registers any service, for example itself, with these properties:
  * <ul>
- *   <li>{@code waystation.role}: {@code nameserver}, {@code broker} or {@code console}
- *   <li>{@code waystation.endpoint}: what the READY line says after {@code nameserver=}, {@code broker=}, {@code
- *       console=}: {@code host:port}, {@code group@host:port[,...]}, a URL; with the advertised address and the port that
- *       was really opened
- *   <li>{@code waystation.note}: if there is one, a line for whoever starts the node, printed before READY as {@code
- *       NOTE console: …}
+ * <li>{@code waystation.role}: {@code nameserver}, {@code broker} or {@code console}
+ * <li>{@code waystation.endpoint}: the role's value in the READY line, which is {@code host:port}, {@code group@host:port[,...]} or a URL, with the advertised address and the bound port
+ * <li>{@code waystation.note}: an optional line for the operator, printed before READY as {@code NOTE console: …}
  * </ul>
- *
- * The READY line is printed when each role that is both configured and installed has registered. Registering by hand
- * ({@code context.registerService(...)}) is what carries a port that was chosen at run time.
- *
+ * <p>The READY line is printed when every role that is both configured and installed has registered. Components call {@code context.registerService(...)} themselves so that the properties can carry a port chosen at run time.
  * <h2>4. Failure</h2>
- *
- * A role's component that cannot start throws from its constructor, with a message for the operator ({@code "broker.port
- * 10911 on 127.0.0.1 is taken"}); make it {@code immediate = true}. The launcher prints the message and ends with exit
- * code 1. Before the roles start it has itself tried whether their ports are free.
- *
- * <p>A stop ({@code SIGTERM}, {@code SIGINT}) lowers the start level to 0, so components are deactivated in reverse
- * order; what is not done after {@code Node.STOP_LIMIT} is named and the JVM ends with exit code 1.
- *
- * <h2>5. What a bundle can ask for</h2>
- *
- * Two services, known by the property {@code waystation.node}:
- *
+ * <p>A role's component must be {@code immediate = true}. If it cannot start, its constructor throws an exception with a message for the operator. The launcher prints the message and exits with code 1. The launcher also checks that the roles' ports are free before it starts them.
+ * <p>{@code SIGTERM} and {@code SIGINT} lower the start level to 0, which deactivates components in reverse order. If shutdown exceeds its timeout, the launcher reports what is still running and exits with code 1.
+ * <h2>5. Services for bundles</h2>
+ * <p>The launcher registers two services, identified by the property {@code waystation.node}:
  * <ul>
- *   <li>{@code restart}, a {@code java.lang.Runnable}, stops the node in the same way and runs the same command again, with
- *       a new JVM in the same process: whoever has started that sees another READY line, and no end
- *   <li>{@code settings}, a {@code java.util.function.UnaryOperator} of maps, is {@code SettingsEditor}
+ * <li>{@code restart} is a {@code java.lang.Runnable} that shuts the node down and reruns its command in a new JVM in the same process. The parent process sees another READY line and no exit.
+ * <li>{@code settings} is a {@code java.util.function.UnaryOperator} of maps, implemented by {@code SettingsEditor}.
  * </ul>
- *
- * And a file: {@code data/restore}, for {@code PendingRestore}.
+ * <p>A bundle can also request a restore through {@code data/restore}; see {@code PendingRestore}.
  */
 @NullMarked
 package io.waystation.launcher;

@@ -15,9 +15,8 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 
 /**
- * An installed tree like that of the installer, but small: the launcher as it was compiled just
- * now, the container's bundles (put there by the build), and the bundles of a test. Its path has a
- * blank and a plus sign in it.
+ * A minimal installation for tests: the freshly compiled launcher, the container bundles that the
+ * build provides, and the test's own bundles. Its path contains a space and a plus sign.
  */
 final class InstalledTree {
 
@@ -29,12 +28,15 @@ final class InstalledTree {
         this.root = root;
     }
 
-    /** Makes a tree below {@code folder} with {@code bundles} at the level of our own. */
-    static InstalledTree in(Path folder, List<Path> bundles) throws IOException {
-        Path root = folder.resolve("installed tree+");
+    /**
+     * Creates an installation under {@code directory}, with {@code bundles} at Waystation's start
+     * level.
+     */
+    static InstalledTree in(Path directory, List<Path> bundles) throws IOException {
+        Path root = directory.resolve("installed tree+");
         copy(BUILT, root);
         copy(Path.of("../../appliance-config/etc"), root.resolve("etc"));
-        // However slow the machine is, a node ends by itself.
+        // A long shutdown timeout lets a node stop cleanly even on a slow machine.
         Files.writeString(
                 root.resolve("etc/jvm.options"),
                 "-Dwaystation.stop.limit=170\n",
@@ -43,9 +45,9 @@ final class InstalledTree {
         Path script = Files.createDirectories(root.resolve("bin")).resolve("waystation");
         Files.copy(Path.of("src/main/bin/waystation"), script, StandardCopyOption.COPY_ATTRIBUTES);
         jar(Path.of("target/classes"), root.resolve("lib/waystation-launcher.jar"));
-        Path ours = Files.createDirectories(root.resolve("bundles/30-waystation"));
+        Path bundleDirectory = Files.createDirectories(root.resolve("bundles/30-waystation"));
         for (Path bundle : bundles) {
-            Files.copy(bundle, ours.resolve(bundle.getFileName()));
+            Files.copy(bundle, bundleDirectory.resolve(bundle.getFileName()));
         }
         return new InstalledTree(root);
     }
@@ -58,7 +60,7 @@ final class InstalledTree {
         return root.resolve("plugins");
     }
 
-    /** A {@code waystation} command that has not been started. */
+    /** Returns a process builder for a {@code waystation} command. */
     ProcessBuilder command(String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(root.resolve("bin/waystation").toString());

@@ -12,16 +12,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** Which Java {@code bin/waystation} takes. */
+/** Tests how {@code bin/waystation} selects a Java runtime. */
 class JavaFinderTest {
 
-    private final Path folder;
+    private final Path directory;
     private final InstalledTree tree;
 
-    JavaFinderTest(@TempDir Path folder) throws IOException {
-        this.folder = folder;
-        this.tree = InstalledTree.in(folder, List.of());
-        // The script with the machine's own folders out of its sight.
+    JavaFinderTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        this.tree = InstalledTree.in(directory, List.of());
+        // Patch the script so that it cannot find the JDKs installed on this machine.
         Path script = tree.root().resolve("bin/waystation");
         Files.writeString(
                 script,
@@ -30,8 +30,8 @@ class JavaFinderTest {
     }
 
     @Test
-    void saysInOneSentenceThatThereIsNone() throws IOException {
-        NodeProcess version = run(folder.resolve("no-java"));
+    void reportsMissingJavaInOneLine() throws IOException {
+        NodeProcess version = run(directory.resolve("no-java"));
 
         assertEquals(1, version.exitCode());
         assertEquals(1, version.err().lines().count(), version::err);
@@ -40,8 +40,8 @@ class JavaFinderTest {
     }
 
     @Test
-    void passesOverAnotherVersion() throws IOException {
-        Path other = Files.createDirectories(folder.resolve("java-17"));
+    void skipsOtherJavaVersions() throws IOException {
+        Path other = Files.createDirectories(directory.resolve("java-17"));
         Files.writeString(other.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         Path java =
                 Files.writeString(
@@ -53,7 +53,7 @@ class JavaFinderTest {
     }
 
     @Test
-    void takesTheOneThatCameWithIt() throws IOException {
+    void usesBundledRuntime() throws IOException {
         Path runtime = Files.createDirectories(tree.root().resolve("runtime/bin"));
         Path real = Path.of(System.getProperty("java.home"));
         Files.copy(real.resolve("release"), runtime.resolveSibling("release"));
@@ -63,28 +63,28 @@ class JavaFinderTest {
                         "#!/bin/sh\nexec '" + real + "/bin/java' \"$@\"\n");
         assertTrue(java.toFile().setExecutable(true));
 
-        NodeProcess version = run(folder.resolve("no-java"));
+        NodeProcess version = run(directory.resolve("no-java"));
         assertEquals(0, version.exitCode(), version::err);
         assertTrue(version.out().startsWith("waystation "), version::out);
     }
 
     @Test
-    void isFoundThroughALink() throws IOException {
+    void runsThroughSymbolicLink() throws IOException {
         Path link =
                 Files.createSymbolicLink(
-                        folder.resolve("ws"), tree.root().resolve("bin/waystation"));
+                        directory.resolve("ws"), tree.root().resolve("bin/waystation"));
 
         NodeProcess version =
                 NodeProcess.of(
                         new ProcessBuilder(link.toString(), "version"),
                         Path.of(System.getProperty("java.home")),
-                        folder.resolve("home"));
+                        directory.resolve("home"));
         assertEquals(0, version.exitCode(), version::err);
     }
 
-    /** Runs {@code waystation version} with that JAVA_HOME and without a java in PATH. */
+    /** Runs {@code waystation version} with the given JAVA_HOME and no {@code java} on the PATH. */
     private NodeProcess run(Path javaHome) throws IOException {
-        Path bin = Files.createDirectories(folder.resolve("path"));
+        Path bin = Files.createDirectories(directory.resolve("path"));
         for (String tool : List.of("sh", "readlink", "dirname")) {
             Path found =
                     Files.exists(Path.of("/usr/bin", tool))
@@ -94,6 +94,6 @@ class JavaFinderTest {
         }
         ProcessBuilder builder = tree.command("version");
         builder.environment().put("PATH", bin.toString());
-        return NodeProcess.of(builder, javaHome, folder.resolve("home"));
+        return NodeProcess.of(builder, javaHome, directory.resolve("home"));
     }
 }

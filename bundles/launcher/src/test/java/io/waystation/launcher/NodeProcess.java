@@ -15,13 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/**
- * A {@code waystation} command as a process, with what it prints. Ended with the test, whatever
- * happens.
- */
+/** A {@code waystation} child process with captured output. Closing it kills the process. */
 final class NodeProcess implements AutoCloseable {
 
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Process process;
     private final Path out;
@@ -46,7 +43,7 @@ final class NodeProcess implements AutoCloseable {
                 home);
     }
 
-    /** Starts what {@code builder} says with that {@code JAVA_HOME}. */
+    /** Starts the builder's command with the given {@code JAVA_HOME}. */
     static NodeProcess of(ProcessBuilder builder, Path javaHome, Path home) throws IOException {
         builder.environment().put("JAVA_HOME", javaHome.toString());
         Path out = Files.createTempFile(home.getParent(), "out", ".txt");
@@ -55,7 +52,7 @@ final class NodeProcess implements AutoCloseable {
         return new NodeProcess(process, out, err, home);
     }
 
-    /** Runs a command to its end. */
+    /** Runs a command and waits for it to exit. */
     static NodeProcess run(InstalledTree tree, Path home, String command, String... arguments)
             throws IOException {
         try (NodeProcess process = start(tree, home, command, arguments)) {
@@ -76,11 +73,11 @@ final class NodeProcess implements AutoCloseable {
         await("'" + text + "' in the log", () -> log().contains(text));
     }
 
-    void await(String what, BooleanSupplier condition) {
-        long endNs = System.nanoTime() + LIMIT.toNanos();
+    void await(String description, BooleanSupplier condition) {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - endNs >= 0) {
-                fail("waited in vain for " + what + state());
+            if (System.nanoTime() - deadlineNs >= 0) {
+                fail("timed out waiting for " + description + state());
             }
             LockSupport.parkNanos(20_000_000);
         }
@@ -89,8 +86,8 @@ final class NodeProcess implements AutoCloseable {
     int exitCode() {
         try {
             assertTrue(
-                    process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS),
-                    () -> "does not end" + state());
+                    process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+                    () -> "did not exit" + state());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             fail(e);
@@ -98,7 +95,7 @@ final class NodeProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** SIGTERM. */
+    /** Sends SIGTERM to the process. */
     NodeProcess terminate() {
         process.destroy();
         return this;
@@ -126,7 +123,8 @@ final class NodeProcess implements AutoCloseable {
 
     private static String text(Path file) {
         try {
-            // Not as strict text: what is being written may end within a character.
+            // Decode leniently, because a file that is still being written may end in a partial
+            // character.
             return Files.exists(file)
                     ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                     : "";
@@ -139,7 +137,10 @@ final class NodeProcess implements AutoCloseable {
         return "\n--- out\n" + out() + "--- err\n" + err() + "--- log\n" + log();
     }
 
-    /** Ends it, and waits for that: it writes into a folder that is deleted next. */
+    /**
+     * Kills the process and waits for it to exit, because it writes to a directory that is deleted
+     * next.
+     */
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

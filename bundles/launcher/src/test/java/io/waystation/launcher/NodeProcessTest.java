@@ -22,33 +22,33 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Nodes as processes, started by {@code bin/waystation}. */
+/** Tests nodes that {@code bin/waystation} starts as separate processes. */
 class NodeProcessTest {
 
     private final Path home;
     private final InstalledTree tree;
 
-    NodeProcessTest(@TempDir Path folder) throws IOException {
-        home = folder.resolve("a home");
-        tree = InstalledTree.in(folder, List.of(SampleRole.writeTo(folder)));
+    NodeProcessTest(@TempDir Path directory) throws IOException {
+        home = directory.resolve("a home");
+        tree = InstalledTree.in(directory, List.of(SampleRole.writeTo(directory)));
     }
 
     @Test
-    void makesItsHomeAndTellsWhereItListens() throws IOException {
+    void createsHomeAndPrintsEndpoints() throws IOException {
         try (NodeProcess node = NodeProcess.start(tree, home, "run", "-D", "nameserver.port=0")) {
             String ready = node.awaitReady();
 
             assertTrue(ready.matches("READY node=node-1 nameserver=127\\.0\\.0\\.1:\\d+"), ready);
             int port = Integer.parseInt(ready.substring(ready.lastIndexOf(':') + 1));
             new Socket(InetAddress.getLoopbackAddress(), port).close();
-            for (String made :
+            for (String created :
                     List.of(
                             "etc/waystation.properties",
                             "etc/logback.xml",
                             "etc/jvm.options",
                             "data",
                             "plugins")) {
-                assertTrue(Files.exists(home.resolve(made)), made);
+                assertTrue(Files.exists(home.resolve(created)), created);
             }
             assertEquals("", node.err());
 
@@ -100,7 +100,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void theCompilersOfTheJvmYieldToTheThreadsThatServe() throws IOException {
+    void lowersPriorityOfJitCompilerThreads() throws IOException {
         try (NodeProcess node = NodeProcess.start(tree, home, "run", "-D", "nameserver.port=0")) {
             node.awaitReady();
             node.await("nice compilers", () -> Set.of(10).equals(niceValues(node, "Compiler")));
@@ -108,7 +108,10 @@ class NodeProcessTest {
         }
     }
 
-    /** Of all threads whose name, which is cut to fifteen characters, has a text. */
+    /**
+     * Returns the nice values of the threads whose name contains {@code name}. Linux truncates
+     * thread names to 15 characters.
+     */
     private static Set<Integer> niceValues(NodeProcess node, String name) {
         Set<Integer> values = new HashSet<>();
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + node.pid() + "/task"))) {
@@ -116,7 +119,7 @@ class NodeProcessTest {
                 String state = state(thread);
                 int nameEnd = state.lastIndexOf(')');
                 if (nameEnd > 0 && state.substring(0, nameEnd).contains(name)) {
-                    // proc(5): nice is the 19th field, and the third follows the name.
+                    // In proc(5), nice is field 19, and field 3 is the first one after the name.
                     values.add(Integer.parseInt(state.substring(nameEnd + 2).split(" ", -1)[16]));
                 }
             }
@@ -129,13 +132,13 @@ class NodeProcessTest {
     private static String state(Path thread) {
         try {
             return Files.readString(thread.resolve("stat"));
-        } catch (IOException endedByNow) {
+        } catch (IOException threadExited) {
             return "";
         }
     }
 
     @Test
-    void isNotReadyBeforeARoleThatTakesItsTime() throws IOException {
+    void waitsForSlowRoleBeforeReady() throws IOException {
         try (NodeProcess node =
                 NodeProcess.start(
                         tree, home, "run", "-D", "nameserver.port=0", "-D", "node.id=late")) {
@@ -145,7 +148,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void takesAChangeOfTheLogsConfigurationWhileItRuns() throws IOException {
+    void reloadsLoggingConfigurationAtRunTime() throws IOException {
         Path etc = Files.createDirectories(home.resolve("etc"));
         String installed = Files.readString(tree.root().resolve("etc/logback.xml"));
         String watched = installed.replace("60 seconds", "1 seconds");
@@ -153,7 +156,7 @@ class NodeProcessTest {
         Files.writeString(etc.resolve("logback.xml"), watched);
         try (NodeProcess node = NodeProcess.start(tree, home, "run", "-D", "nameserver.port=0")) {
             node.awaitReady();
-            // In one step: half of a file must not be read.
+            // Replace the file atomically so that Logback never reads a partial file.
             Path next =
                     Files.writeString(
                             etc.resolve("next.xml"),
@@ -167,9 +170,12 @@ class NodeProcessTest {
         }
     }
 
-    /** The second start fails with what the bundle has written, so that there is a third one. */
+    /**
+     * The second start fails because of the settings that the bundle wrote, which triggers a third
+     * start with the previous settings.
+     */
     @Test
-    void beginsAnewInTheSameProcessAndGoesBackToSettingsThatWorked() throws IOException {
+    void restartsInSameProcessAndRevertsFailingSettings() throws IOException {
         SampleBundle.named("sample.restart", "1.0.0")
                 .activator(
                         """
@@ -191,7 +197,10 @@ class NodeProcessTest {
             node.await("a second READY", () -> node.out().lines().count() > 1 || !node.isAlive());
             String ready = "READY node=node-1 nameserver=127.0.0.1:" + port;
             assertEquals(List.of(ready, ready), node.out().lines().toList(), node::err);
-            assertEquals(3, NodeProcess.run(tree, home, "run").exitCode(), "locked all the while");
+            assertEquals(
+                    3,
+                    NodeProcess.run(tree, home, "run").exitCode(),
+                    "the home stays locked during the restart");
             assertEquals(0, node.terminate().exitCode(), node::err);
         }
         String refused = Files.readString(home.resolve("etc/waystation.properties.refused"));
@@ -266,7 +275,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void namesThePortThatIsTaken() throws IOException {
+    void reportsPortInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String setting = "nameserver.port=" + taken.getLocalPort();
             NodeProcess run = NodeProcess.run(tree, home, "run", "-D", setting);
@@ -284,7 +293,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void saysWhyARoleDoesNotStart() throws IOException {
+    void reportsWhyRoleFailedToStart() throws IOException {
         NodeProcess run =
                 NodeProcess.run(
                         tree, home, "run", "-D", "nameserver.port=0", "-D", "node.id=fails");
@@ -307,7 +316,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void namesWhatHangsAtTheStop() throws IOException {
+    void reportsBundleThatHangsDuringShutdown() throws IOException {
         Files.createDirectories(home.resolve("etc"));
         Files.writeString(
                 home.resolve("etc/jvm.options"),
@@ -326,7 +335,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void refusesAnIncompleteBundleOfItsOwn() throws IOException {
+    void failsOnUnresolvableBuiltInBundle() throws IOException {
         Path ours = tree.root().resolve("bundles/30-waystation");
         SampleBundle.named("sample.incomplete", "1.0.0")
                 .header("Import-Package", "org.nowhere")

@@ -14,20 +14,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Jars that come into and go from {@code plugins/} of a running node. */
+/** Tests adding, replacing and removing jars in {@code plugins/} of a running node. */
 class PluginTest {
 
-    private final Path folder;
+    private final Path directory;
 
-    PluginTest(@TempDir Path folder) {
-        this.folder = folder;
+    PluginTest(@TempDir Path directory) {
+        this.directory = directory;
     }
 
     @Test
     void aPluginIsAddedReplacedAndRemovedWhileTheNodeRuns() throws IOException {
-        InstalledTree tree = InstalledTree.in(folder, List.of());
-        Path home = folder.resolve("home");
-        Path trace = folder.resolve("trace.txt");
+        InstalledTree tree = InstalledTree.in(directory, List.of());
+        Path home = directory.resolve("home");
+        Path trace = directory.resolve("trace.txt");
         plugin("shipped", "1.0.0", trace).writeTo(tree.plugins());
         try (NodeProcess node = NodeProcess.start(tree, home, "run")) {
             node.awaitReady();
@@ -58,11 +58,11 @@ class PluginTest {
     @Test
     @Tag("full")
     @Tag("node")
-    void anUnknownStrategyWaitsForItsPluginAndSaysSo() throws IOException {
-        Path shipped = Files.createDirectory(folder.resolve("shipped"));
+    void logsThatUnknownStrategyAwaitsItsPlugin() throws IOException {
+        Path shipped = Files.createDirectory(directory.resolve("shipped"));
         InstalledTree tree =
                 InstalledTree.in(
-                        folder,
+                        directory,
                         List.of(
                                 SampleBundle.named("sample.broker", "1.0.0")
                                         .header("Waystation-Role", "broker")
@@ -70,7 +70,7 @@ class PluginTest {
         try (NodeProcess node =
                 NodeProcess.start(
                         tree,
-                        folder.resolve("home"),
+                        directory.resolve("home"),
                         "run",
                         "-Dbroker.port=0",
                         "-Dbroker.strategy=mine")) {
@@ -80,17 +80,17 @@ class PluginTest {
     }
 
     @Test
-    void aPartOfTheNodeIsReplacedWhileAnotherLiesThere() throws IOException {
-        Path trace = folder.resolve("trace.txt");
+    void builtInBundleIsOverriddenWhileReplacementIsInPlugins() throws IOException {
+        Path trace = directory.resolve("trace.txt");
         String store = "waystation-store-lmdb";
-        Path shipped = Files.createDirectory(folder.resolve("shipped"));
+        Path shipped = Files.createDirectory(directory.resolve("shipped"));
         InstalledTree tree =
                 InstalledTree.in(
-                        folder,
+                        directory,
                         List.of(
                                 plugin(store, "1.0.0", trace).writeTo(shipped),
                                 plugin("waystation-spi", "1.0.0", trace).writeTo(shipped)));
-        Path home = folder.resolve("home");
+        Path home = directory.resolve("home");
         Path plugins = home.resolve("plugins");
         try (NodeProcess node = NodeProcess.start(tree, home, "run")) {
             node.awaitReady();
@@ -126,16 +126,17 @@ class PluginTest {
     }
 
     @Test
-    void aBrokenPartDoesNotKeepTheNodeFromStarting() throws IOException {
-        Path trace = folder.resolve("trace.txt");
+    void brokenReplacementDoesNotPreventStartup() throws IOException {
+        Path trace = directory.resolve("trace.txt");
         String store = "waystation-store-lmdb";
-        Path shipped = Files.createDirectory(folder.resolve("shipped"));
+        Path shipped = Files.createDirectory(directory.resolve("shipped"));
         InstalledTree tree =
-                InstalledTree.in(folder, List.of(plugin(store, "1.0.0", trace).writeTo(shipped)));
+                InstalledTree.in(
+                        directory, List.of(plugin(store, "1.0.0", trace).writeTo(shipped)));
         SampleBundle.named(store, "2.0.0")
                 .header("Import-Package", "org.nowhere")
                 .writeTo(tree.plugins());
-        try (NodeProcess node = NodeProcess.start(tree, folder.resolve("home"), "run")) {
+        try (NodeProcess node = NodeProcess.start(tree, directory.resolve("home"), "run")) {
             node.awaitReady();
             node.awaitLog("failed to start; reverted to the installed bundle");
             assertEquals(List.of("+" + store + " 1.0.0"), lines(trace));
@@ -143,10 +144,10 @@ class PluginTest {
     }
 
     @Test
-    void aBrokenPluginIsNamedAndHarmsNobody() throws IOException {
-        InstalledTree tree = InstalledTree.in(folder, List.of());
-        Path home = folder.resolve("home");
-        Path trace = folder.resolve("trace.txt");
+    void brokenPluginIsLoggedAndIsolated() throws IOException {
+        InstalledTree tree = InstalledTree.in(directory, List.of());
+        Path home = directory.resolve("home");
+        Path trace = directory.resolve("trace.txt");
         try (NodeProcess node = NodeProcess.start(tree, home, "run")) {
             node.awaitReady();
             Path plugins = home.resolve("plugins");
@@ -174,10 +175,10 @@ class PluginTest {
     }
 
     @Test
-    void aPluginThatHangsAtItsStartDoesNotKeepTheNodeFromBeingReady() throws IOException {
-        InstalledTree tree = InstalledTree.in(folder, List.of(SampleRole.writeTo(folder)));
-        Path home = folder.resolve("home");
-        Path trace = folder.resolve("trace.txt");
+    void hangingPluginDoesNotBlockReadiness() throws IOException {
+        InstalledTree tree = InstalledTree.in(directory, List.of(SampleRole.writeTo(directory)));
+        Path home = directory.resolve("home");
+        Path trace = directory.resolve("trace.txt");
         SampleBundle.named("sleeper", "1.0.0")
                 .activator(
                         "java.nio.file.Files.writeString(java.nio.file.Path.of(\""
@@ -194,9 +195,9 @@ class PluginTest {
     }
 
     @Test
-    void aPluginGetsItsOwnSettingsAsTheyAreWhenItIsInstalled() throws IOException {
-        InstalledTree tree = InstalledTree.in(folder, List.of());
-        Path home = folder.resolve("home");
+    void pluginReceivesItsCurrentSettingsOnInstall() throws IOException {
+        InstalledTree tree = InstalledTree.in(directory, List.of());
+        Path home = directory.resolve("home");
         SampleBundle plugin =
                 SampleBundle.named("mine", "1.0.0")
                         .header("Import-Package", "org.osgi.framework, org.osgi.service.cm")
@@ -218,7 +219,7 @@ System.out.println(values.get("plugin.mine.a") + " " + values.get("plugin.mine.b
         }
     }
 
-    /** A plugin that leaves a line when it comes and one when it goes. */
+    /** Returns a plugin that appends a line to {@code trace} when it starts and when it stops. */
     private static SampleBundle plugin(String name, String version, Path trace) {
         return SampleBundle.named(name, version)
                 .activator(line("+", name, version, trace), line("-", name, version, trace));

@@ -20,7 +20,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Compiles one source and makes a real bundle of it. */
+/** Builds an OSGi bundle from a single Java source file. */
 final class SampleBundle {
 
     private final String name;
@@ -46,7 +46,7 @@ final class SampleBundle {
         return this;
     }
 
-    /** Takes a header away. */
+    /** Removes a manifest header. */
     SampleBundle without(String key) {
         headers.remove(key);
         return this;
@@ -64,7 +64,8 @@ final class SampleBundle {
     }
 
     /**
-     * An activator whose {@code start} and {@code stop} do what {@code start} and {@code stop} say.
+     * Adds an activator with the given source code as the bodies of its {@code start} and {@code
+     * stop} methods.
      */
     SampleBundle activator(String start, String stop) {
         header("Bundle-Activator", "sample.Activator");
@@ -77,7 +78,7 @@ final class SampleBundle {
                 public final class Activator implements BundleActivator {
                     @Override public void start(BundleContext context) throws Exception { %s }
                     @Override public void stop(BundleContext context) throws Exception { %s }
-                    /** What the launcher offers. */
+                    /** Returns a service of the launcher. */
                     private static Object service(BundleContext context, String word) throws Exception {
                         return context.getService(
                                 context.getAllServiceReferences(null, "(waystation.node=" + word + ")")[0]);
@@ -87,10 +88,8 @@ final class SampleBundle {
                         .formatted(start, stop));
     }
 
-    /**
-     * Writes {@code <name>.jar} into {@code folder}, in one step, as a careful administrator would.
-     */
-    Path writeTo(Path folder) throws IOException {
+    /** Writes {@code <name>.jar} to {@code directory} atomically. */
+    Path writeTo(Path directory) throws IOException {
         Path work = Files.createTempDirectory(Path.of("target"), "sample-bundle");
         Path jar = work.resolve(name + ".jar");
         try (OutputStream out = Files.newOutputStream(jar);
@@ -110,9 +109,9 @@ final class SampleBundle {
                 }
             }
         }
-        // The folder may be on another file system.
-        Path near = Files.copy(jar, folder.resolve(name + ".new"));
-        return Files.move(near, folder.resolve(name + ".jar"), StandardCopyOption.ATOMIC_MOVE);
+        // Copy first, because an atomic move fails if the target is on another file system.
+        Path staged = Files.copy(jar, directory.resolve(name + ".new"));
+        return Files.move(staged, directory.resolve(name + ".jar"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Manifest manifest() {

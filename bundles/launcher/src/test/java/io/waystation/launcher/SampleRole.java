@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A name server that only opens its port: what the launcher expects of a role, and, told by the
- * node's id, a role that fails or hangs.
+ * A stub name server role that only opens its port and reports readiness. The node id {@code
+ * fails}, {@code late} or {@code hangs} makes it fail to start, start slowly or hang on shutdown.
  */
 final class SampleRole {
 

@@ -32,7 +32,7 @@ class UsageTest {
     @Test
     void aCommandLoadedAloneHasTheSameHelpAsInTheFullModel() {
         for (String command : new CommandLine(new Main()).getSubcommands().keySet()) {
-            // An option before the command selects the full model.
+            // An option before the command name makes the launcher load all commands.
             assertEquals(run(0, "--home", "unused", command, "--help"), run(0, command, "--help"));
         }
     }

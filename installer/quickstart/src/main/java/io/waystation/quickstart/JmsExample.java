@@ -17,7 +17,8 @@ public final class JmsExample {
 
     private JmsExample() {}
 
-    @SuppressWarnings("BanJNDI") // The provider's context is in memory.
+    @SuppressWarnings("BanJNDI") // The provider's JNDI context is in memory and makes no remote
+    // lookups.
     public static void main(String[] arguments) throws NamingException {
         Properties jndi = new Properties();
         jndi.setProperty(

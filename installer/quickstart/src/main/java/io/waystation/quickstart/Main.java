@@ -23,24 +23,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a few messages to a topic and receives every one of them again; exit code 1 when one is
- * missing or comes back with other bytes.
+ * Sends a few messages to a topic and receives them again. Exits with code 1 if a message is
+ * missing or its body differs.
  *
  * <p>Arguments: {@code <name server host:port> <topic>}.
  */
 public final class Main {
 
     private static final int MESSAGES = 5;
-    private static final int SEND_LIMIT_MS = 20_000;
-    private static final Duration RECEIVE_LIMIT = Duration.ofSeconds(60);
+    private static final int SEND_TIMEOUT_MS = 20_000;
+    private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(60);
 
     private final String nameServer;
     private final String topic;
 
-    /** Tells this run's messages from those of earlier runs on the same data. */
-    private final String run = Long.toString(System.currentTimeMillis(), 36);
+    /** A key prefix that distinguishes this run's messages from those of earlier runs. */
+    private final String runId = Long.toString(System.currentTimeMillis(), 36);
 
-    /** Bytes sent, by message key. */
+    /** The body of each sent message, by message key. */
     private final Map<String, String> sent = new TreeMap<>();
 
     private final Map<String, MessageExt> received = new ConcurrentHashMap<>();
@@ -64,9 +64,9 @@ public final class Main {
         DefaultMQPushConsumer consumer = consumer();
         try {
             consumer.start();
-            boolean all = missing.await(RECEIVE_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            boolean all = missing.await(RECEIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             report();
-            return all && received.values().stream().allMatch(this::isAsSent);
+            return all && received.values().stream().allMatch(this::matchesSent);
         } finally {
             consumer.shutdown();
         }
@@ -75,13 +75,13 @@ public final class Main {
     private void send() throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("quickstart-producer");
         producer.setNamesrvAddr(nameServer);
-        // The first send also finds the route, connects and loads the client's classes: 3 s are
-        // short on a busy machine.
-        producer.setSendMsgTimeout(SEND_LIMIT_MS);
+        // The first send also fetches the route, connects and loads classes, which can exceed the
+        // default of 3 s on a busy machine.
+        producer.setSendMsgTimeout(SEND_TIMEOUT_MS);
         producer.start();
         try {
             for (int i = 1; i <= MESSAGES; i++) {
-                String key = run + "-" + i;
+                String key = runId + "-" + i;
                 String body = "Hello number " + i + " through Waystation";
                 SendResult result =
                         producer.send(
@@ -108,14 +108,14 @@ public final class Main {
     }
 
     private DefaultMQPushConsumer consumer() throws MQClientException {
-        // A new group reads the topic from its beginning, so it also meets what earlier runs have
-        // left.
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("quickstart-" + run);
+        // A new group reads the topic from the beginning, so it also receives the messages of
+        // earlier runs.
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("quickstart-" + runId);
         consumer.setNamesrvAddr(nameServer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "greeting");
-        // The client tells the broker of a new subscription with its next heartbeat; the default is
-        // 30 s.
+        // The client registers a new subscription with its next heartbeat, and the default interval
+        // is 30 s.
         consumer.setHeartbeatBrokerInterval(1_000);
         consumer.registerMessageListener(listener());
         return consumer;
@@ -134,7 +134,7 @@ public final class Main {
         };
     }
 
-    private boolean isAsSent(MessageExt message) {
+    private boolean matchesSent(MessageExt message) {
         return new String(message.getBody(), StandardCharsets.UTF_8)
                 .equals(sent.get(message.getKeys()));
     }
@@ -149,7 +149,7 @@ public final class Main {
                     message.getBrokerName(),
                     message.getQueueId(),
                     message.getQueueOffset(),
-                    isAsSent(message) ? "" : "  NOT WHAT WAS SENT");
+                    matchesSent(message) ? "" : "  NOT WHAT WAS SENT");
         }
         System.out.printf("  %d of %d messages came back%n", messages.size(), MESSAGES);
     }

@@ -1,4 +1,4 @@
-/** Sends and receives through a running node, with nothing but the Apache RocketMQ client. */
+/** Quick start examples that send and receive messages through a running node. */
 @NullMarked
 package io.waystation.quickstart;
 

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public final class MonitoringServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 
-    /** Where the servlet must be mapped. */
+    /** The URL patterns to which this servlet must be mapped. */
     public static final List<String> PATHS = List.of("/metrics", "/health/*");
 
     private static final List<String> PROXY_HEADERS =
@@ -40,6 +40,8 @@ public final class MonitoringServlet extends HttpServlet {
     private final boolean isOpenToLoopback;
 
     /**
+     * Creates the servlet.
+     *
      * @param authentication throws {@link ManagementException} unless the request has a valid token
      * @param isOpenToLoopback whether direct requests from this machine need no token
      */
@@ -96,7 +98,10 @@ public final class MonitoringServlet extends HttpServlet {
         }
     }
 
-    /** The host name is checked too: a local proxy or browser may act for somebody else. */
+    /**
+     * Returns whether a request comes directly from this machine. The host name and proxy headers
+     * are checked too, because a local proxy or browser may act for a remote party.
+     */
     private static boolean isDirectLoopback(HttpServletRequest request) {
         return LOOPBACK.matcher(request.getRemoteAddr()).matches()
                 && LOOPBACK.matcher(request.getServerName()).matches()

@@ -1,4 +1,4 @@
-/** Request parsing and routes of the HTTP API. */
+/** The servlets for the HTTP API, metrics and health checks. */
 @NullMarked
 package io.waystation.webapp.api;
 

@@ -17,10 +17,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The certificate that a node makes for itself, once: a folder that only the node's user can enter,
- * with the key store, its password, and the certificate alone for clients that are to trust it.
+ * Creates the node's self-signed console certificate once. It is stored in an owner-only directory,
+ * as a key store, its password, and a PEM copy for clients to trust.
  *
- * <p>The JDK's {@code keytool} makes it, a part of every Java runtime (docs/decisions/0008).
+ * <p>It is generated with {@code keytool}, which is part of every Java runtime
+ * (docs/decisions/0008).
  */
 public final class SelfSignedCertificate {
 
@@ -34,40 +35,45 @@ public final class SelfSignedCertificate {
     private SelfSignedCertificate() {}
 
     /**
-     * The one in the folder; makes folder and certificate if they are not there.
+     * Returns the certificate files in a directory, and creates them if the directory does not
+     * exist.
      *
-     * @param name of the node
-     * @param hosts names and addresses by which browsers reach it
-     * @throws IllegalStateException with a message for the operator
+     * @param name the node's name
+     * @param hosts the host names and addresses by which browsers reach the node
+     * @throws IllegalStateException if the certificate cannot be created
      */
-    public static TlsFiles in(Path folder, String name, Collection<String> hosts) {
+    public static TlsFiles loadOrCreate(Path directory, String name, Collection<String> hosts) {
         try {
-            if (!Files.exists(folder)) {
-                make(folder, name, hosts);
+            if (!Files.exists(directory)) {
+                create(directory, name, hosts);
             }
-            return new TlsFiles(folder.resolve(KEYSTORE), null, folder.resolve(PASSWORD));
+            return new TlsFiles(directory.resolve(KEYSTORE), null, directory.resolve(PASSWORD));
         } catch (IOException e) {
             throw new IllegalStateException("Cannot create the console's certificate: " + e);
         }
     }
 
-    /** All of it is on the disk before the folder has its name. */
-    private static void make(Path folder, String name, Collection<String> hosts)
+    /**
+     * Writes and fsyncs all files in a temporary directory, then renames it, so that a crash never
+     * leaves a partial certificate.
+     */
+    private static void create(Path directory, String name, Collection<String> hosts)
             throws IOException {
-        Path draft = folder.resolveSibling(folder.getFileName() + ".new");
+        Path draft = directory.resolveSibling(directory.getFileName() + ".new");
         removeLeftover(draft);
         Files.createDirectory(
                 draft,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         TlsIdentity identity =
-                new CertificateIssuer(folder.resolveSibling("."))
+                new CertificateIssuer(directory.resolveSibling("."))
                         .selfSigned(name, hosts, VALID_DAYS);
-        String password = random();
+        String password = randomPassword();
         write(draft.resolve(PASSWORD), password + "\n");
-        force(Files.write(draft.resolve(KEYSTORE), identity.pkcs12("console", password)));
+        restrictAndFsync(
+                Files.write(draft.resolve(KEYSTORE), identity.pkcs12("console", password)));
         write(draft.resolve(CERTIFICATE), Pem.of(identity.chain()));
         DurableFiles.fsync(draft);
-        DurableFiles.move(draft, folder);
+        DurableFiles.move(draft, directory);
     }
 
     private static void removeLeftover(Path draft) throws IOException {
@@ -79,15 +85,15 @@ public final class SelfSignedCertificate {
 
     private static void write(Path file, String text) throws IOException {
         Files.writeString(file, text, StandardOpenOption.CREATE_NEW);
-        force(file);
+        restrictAndFsync(file);
     }
 
-    private static void force(Path file) throws IOException {
+    private static void restrictAndFsync(Path file) throws IOException {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         DurableFiles.fsync(file);
     }
 
-    private static String random() {
+    private static String randomPassword() {
         byte[] bytes = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

@@ -42,7 +42,7 @@ public record ServerKey(Supplier<TlsIdentity> current) {
         return new ServerKey(() -> tls.identity().orElseGet(() -> fallback.get().identity()));
     }
 
-    /** Creates the context of the port. */
+    /** Creates the SSL context for the HTTPS port. */
     public SSLContext context() {
         return TlsContexts.create(() -> Optional.of(current.get()), List::of);
     }

@@ -9,8 +9,8 @@ import com.vaadin.flow.shared.ui.Transport;
 import com.vaadin.flow.theme.lumo.Lumo;
 
 /**
- * What all pages share. The browser asks by plain requests and is told by web socket: signing in
- * can then change the session's id.
+ * The Vaadin application shell: styles and push configuration for all pages. Browser requests use
+ * XHR and only server push uses the WebSocket, so that signing in can change the session id.
  */
 @Push(transport = Transport.WEBSOCKET_XHR)
 @StyleSheet(Lumo.STYLESHEET)

@@ -28,10 +28,10 @@ public abstract class ConsoleView extends VerticalLayout
 
     private static final long serialVersionUID = 1;
 
-    private static final int TOLD_MS = 6_000;
+    private static final int NOTIFICATION_MS = 6_000;
 
-    /** Characters of a text in a line. */
-    private static final int SHOWN_MAX = 200;
+    /** Maximum number of characters shown in a grid cell. */
+    private static final int CELL_CHARS_MAX = 200;
 
     private final String titleKey;
     private final HorizontalLayout bar = new HorizontalLayout();
@@ -62,19 +62,19 @@ public abstract class ConsoleView extends VerticalLayout
         title.setText(getTranslation(titleKey) + " / " + name);
     }
 
-    /** Shows what is there now; called when the view is opened and after each change. */
+    /** Reloads the view's data. Called when the view opens and after each change. */
     public abstract void refresh();
 
-    /** Columns as wide as what is in them. */
-    public static void widen(Grid<?> grid) {
+    /** Sizes each column of a grid to fit its content. */
+    public static void autoSizeColumns(Grid<?> grid) {
         grid.getColumns().forEach(column -> column.setAutoWidth(true));
     }
 
-    /** As much of a text as a line shows: the browser gets it for every line of a page. */
-    public static String beginning(String text) {
-        return text.codePointCount(0, text.length()) <= SHOWN_MAX
+    /** Truncates text for a grid cell, to limit the data sent to the browser for each row. */
+    public static String abbreviate(String text) {
+        return text.codePointCount(0, text.length()) <= CELL_CHARS_MAX
                 ? text
-                : text.substring(0, text.offsetByCodePoints(0, SHOWN_MAX)) + "…";
+                : text.substring(0, text.offsetByCodePoints(0, CELL_CHARS_MAX)) + "…";
     }
 
     public final Operator operator() {
@@ -85,16 +85,18 @@ public abstract class ConsoleView extends VerticalLayout
         bar.add(components);
     }
 
-    /** A button in the bar; absent for those who may not. */
-    public final Button action(Action action, String id, Runnable pressed) {
-        Button button = button(id, pressed);
-        button.setVisible(CurrentUser.ifAny() != null && operator().may(action));
+    /**
+     * Adds a button to the action bar. It is hidden from users who lack permission for the action.
+     */
+    public final Button action(Action action, String id, Runnable onClick) {
+        Button button = button(id, onClick);
+        button.setVisible(CurrentUser.operatorOrNull() != null && operator().may(action));
         addToBar(button);
         return button;
     }
 
-    public final Button button(String id, Runnable pressed) {
-        Button button = new Button(getTranslation("button." + id), event -> attempt(pressed));
+    public final Button button(String id, Runnable onClick) {
+        Button button = new Button(getTranslation("button." + id), event -> attempt(onClick));
         button.setId(id);
         return button;
     }
@@ -125,7 +127,7 @@ public abstract class ConsoleView extends VerticalLayout
             return true;
         } catch (ManagementException e) {
             if (e.reason() == ManagementException.Reason.NOT_SIGNED_IN) {
-                CurrentUser.end();
+                CurrentUser.signOut();
             } else {
                 onError.accept(e);
             }
@@ -134,23 +136,30 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     /**
-     * Runs what takes its time in a thread of its own; what became of it is told when it is over.
+     * Runs a slow operation on a background thread. On success, shows the message {@code done} and
+     * refreshes the view.
      */
     public final void inBackground(Runnable work, String done) {
         inBackground(
                 work,
                 () -> {
-                    tell(done);
+                    showInfo(done);
                     refresh();
                 });
     }
 
-    /** The same with something else to do when it has worked. */
+    /**
+     * Runs a slow operation on a background thread. On success, runs {@code then} with the UI
+     * locked; on failure, shows an error notification.
+     */
     public final void inBackground(Runnable work, Runnable then) {
         inBackground(work, then, ConsoleView::showError);
     }
 
-    /** The same with a handler for the error message. */
+    /**
+     * Runs a slow operation on a background thread. Then, with the UI locked, runs {@code then} on
+     * success or passes the error message to {@code onError}.
+     */
     public final void inBackground(Runnable work, Runnable then, Consumer<String> onError) {
         UI ui = UI.getCurrent();
         Consumer<ManagementException> handler = e -> onError.accept(ErrorMessages.text(this, e));
@@ -175,16 +184,16 @@ public abstract class ConsoleView extends VerticalLayout
         }
     }
 
-    /** Does something with the line of a grid that is chosen, or asks for one. */
-    public final <T> void withChosen(Grid<T> grid, Consumer<T> work) {
-        withChosen(grid.asSingleSelect().getOptionalValue(), work);
+    /** Applies an action to the grid's selected row, or prompts the user to select one. */
+    public final <T> void withSelected(Grid<T> grid, Consumer<T> work) {
+        withSelected(grid.asSingleSelect().getOptionalValue(), work);
     }
 
-    public final <T> void withChosen(Optional<T> chosen, Consumer<T> work) {
-        chosen.ifPresentOrElse(work, () -> tell(getTranslation("select")));
+    public final <T> void withSelected(Optional<T> selected, Consumer<T> work) {
+        selected.ifPresentOrElse(work, () -> showInfo(getTranslation("select")));
     }
 
-    public final void tell(String text) {
+    public final void showInfo(String text) {
         notification(text).addThemeName("contrast");
     }
 
@@ -193,10 +202,10 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     private static Notification notification(String text) {
-        return Notification.show(text, TOLD_MS, Notification.Position.BOTTOM_CENTER);
+        return Notification.show(text, NOTIFICATION_MS, Notification.Position.BOTTOM_CENTER);
     }
 
-    /** Asks before something is done that cannot be undone. */
+    /** Shows a confirmation dialog before an irreversible action. */
     public final void confirm(String question, String consequence, Runnable confirmed) {
         ConfirmDialog dialog = new ConfirmDialog();
         dialog.setHeader(question);
@@ -212,7 +221,7 @@ public abstract class ConsoleView extends VerticalLayout
 
     @Override
     public void beforeEnter(BeforeEnterEvent event) {
-        if (CurrentUser.ifAny() != null) {
+        if (CurrentUser.operatorOrNull() != null) {
             attempt(this::refresh);
         }
     }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Who is signed in, in the session of the request that is being answered. */
+/** Provides access to the signed-in user of the current Vaadin session. */
 public final class CurrentUser {
 
-    /** Holds what lets somebody in again after a restart of this node. */
-    private static final String RETURN_COOKIE = "waystation-return";
+    /** The cookie with the token that resumes a session after this node restarts. */
+    private static final String RESUME_COOKIE = "waystation-return";
 
-    private static final int RETURN_S_MAX = (int) TimeUnit.MINUTES.toSeconds(15);
+    private static final int RESUME_COOKIE_AGE_S = (int) TimeUnit.MINUTES.toSeconds(15);
 
     private CurrentUser() {}
 
@@ -37,38 +37,45 @@ public final class CurrentUser {
         return (Management) servlet.getServletContext().getAttribute(Management.class.getName());
     }
 
-    public static @Nullable Operator ifAny() {
+    public static @Nullable Operator operatorOrNull() {
         return VaadinSession.getCurrent().getAttribute(Operator.class);
     }
 
-    /** For views, which are opened by those who are signed in only. */
+    /**
+     * Returns the signed-in user, for views that require one.
+     *
+     * @throws IllegalStateException if no user is signed in
+     */
     public static Operator operator() {
-        Operator operator = ifAny();
+        Operator operator = operatorOrNull();
         if (operator == null) {
             throw new IllegalStateException("no user is signed in");
         }
         return operator;
     }
 
-    /** From now on; the session's id is a new one, which nobody can have planted. */
-    public static void begin(Operator operator) {
+    /**
+     * Stores the signed-in user in the session, and changes the session id to prevent session
+     * fixation.
+     */
+    public static void signIn(Operator operator) {
         VaadinService.reinitializeSession(VaadinRequest.getCurrent());
         VaadinSession.getCurrent().setAttribute(Operator.class, operator);
     }
 
-    /** Has this browser signed in again by itself when this node has restarted. */
-    static void returnLater() {
-        Cookie cookie = new Cookie(RETURN_COOKIE, operator().returnTicket());
+    /** Sets the cookie that signs this browser in again automatically after the node restarts. */
+    static void setResumeCookie() {
+        Cookie cookie = new Cookie(RESUME_COOKIE, operator().returnTicket());
         cookie.setPath("/");
         cookie.setHttpOnly(true);
         cookie.setSecure(VaadinRequest.getCurrent().isSecure());
         cookie.setAttribute("SameSite", "Strict");
-        cookie.setMaxAge(RETURN_S_MAX);
+        cookie.setMaxAge(RESUME_COOKIE_AGE_S);
         VaadinResponse.getCurrent().addCookie(cookie);
     }
 
-    /** For each session that begins. */
-    public static void returnIfPossible(SessionInitEvent event) {
+    /** Signs the user in to a new session if the request has a valid resume cookie. */
+    public static void resumeSession(SessionInitEvent event) {
         Cookie[] cookies = event.getRequest().getCookies();
         if (cookies == null) {
             return;
@@ -76,7 +83,7 @@ public final class CurrentUser {
         Management management =
                 management(((VaadinServletService) event.getService()).getServlet());
         Stream.of(cookies)
-                .filter(cookie -> cookie.getName().equals(RETURN_COOKIE))
+                .filter(cookie -> cookie.getName().equals(RESUME_COOKIE))
                 .findFirst()
                 .flatMap(
                         cookie ->
@@ -85,9 +92,9 @@ public final class CurrentUser {
                 .ifPresent(operator -> event.getSession().setAttribute(Operator.class, operator));
     }
 
-    /** No longer: the session goes with all that it holds. */
-    static void end() {
-        Operator operator = ifAny();
+    /** Signs the user out, invalidates the session and redirects to the sign-in page. */
+    static void signOut() {
+        Operator operator = operatorOrNull();
         if (operator != null) {
             operator.signOut();
         }
@@ -95,8 +102,8 @@ public final class CurrentUser {
         VaadinSession.getCurrent().getSession().invalidate();
     }
 
-    /** The address that the request came from. */
-    public static String from() {
+    /** Returns the remote address of the current request. */
+    public static String remoteAddress() {
         return VaadinRequest.getCurrent().getRemoteAddr();
     }
 }

@@ -50,7 +50,10 @@ public class DataGrid<T> extends Grid<T> {
         return super.addColumn(value).setComparator(naturalOrder(value)).setResizable(true);
     }
 
-    /** Orders rows by the text of a value, and by value where that text contains numbers. */
+    /**
+     * Returns a comparator that orders rows by the text of a value, comparing embedded numbers
+     * numerically.
+     */
     public static <T> Comparator<T> naturalOrder(ValueProvider<T, ?> value) {
         return Comparator.comparing(row -> String.valueOf(value.apply(row)), NaturalOrder::compare);
     }
@@ -97,7 +100,7 @@ public class DataGrid<T> extends Grid<T> {
         return column.setHeader(getTranslation(headerKey)).setAutoWidth(true).setResizable(true);
     }
 
-    /** Sets the text that tells the user what to do when there are no rows. */
+    /** Sets the text shown when the grid has no rows. */
     public final void whenEmpty(String textKey) {
         emptyKey = textKey;
         applyFilter();

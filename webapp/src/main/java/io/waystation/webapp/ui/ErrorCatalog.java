@@ -23,7 +23,7 @@ final class ErrorCatalog {
     private static final Pattern ARGUMENT = Pattern.compile("\\{(\\d)}");
     private static final int NESTING_MAX = 5;
 
-    /** The most specific entry comes first. */
+    /** The catalog's entries, most specific first. */
     static final List<Entry> ENTRIES = load();
 
     /** A recognized error, with the ids of the fields that can cause it. */
@@ -47,7 +47,10 @@ final class ErrorCatalog {
                     fields);
         }
 
-        /** Extracts the wildcards' values without backtracking: messages contain user input. */
+        /**
+         * Extracts the wildcards' values from a message. Avoids regex backtracking, because
+         * messages contain user input.
+         */
         private Optional<List<String>> arguments(String message) {
             if (!message.startsWith(literals.getFirst()) || !message.endsWith(literals.getLast())) {
                 return Optional.empty();

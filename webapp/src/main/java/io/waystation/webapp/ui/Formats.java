@@ -18,7 +18,7 @@ import java.util.Objects;
  * lock. A negative quantity means unknown.
  */
 public final class Formats {
-    /** Shown for a missing value. */
+    /** The placeholder for a missing value. */
     public static final String NONE = "–";
 
     private static final DateTimeFormatter SECONDS =

@@ -9,9 +9,9 @@ import io.waystation.management.service.Operator;
 import java.util.concurrent.Future;
 
 /**
- * A view that looks again every few seconds, and has the node push what has changed.
+ * A view that polls its data every few seconds and pushes changes to the browser.
  *
- * @param <T> what it shows
+ * @param <T> the type of the displayed data
  */
 public abstract class LiveView<T> extends ConsoleView {
 
@@ -28,34 +28,36 @@ public abstract class LiveView<T> extends ConsoleView {
         Ticker.whileAttached(this, this::tick);
     }
 
-    /** Asks the cluster; outside of the session, since it can take its time. */
-    public abstract T look(Operator operator);
+    /**
+     * Fetches the view's data. Polls call this without the session lock, because it can be slow.
+     */
+    public abstract T fetch(Operator operator);
 
-    public abstract void show(T seen);
+    public abstract void show(T data);
 
     @Override
     public final void refresh() {
-        show(look(operator()));
+        show(fetch(operator()));
     }
 
     private void tick(UI ui, Operator operator) {
         try {
-            T seen = look(operator);
+            T data = fetch(operator);
             Future<?> unused =
                     ui.access(
                             () -> {
                                 problem.setVisible(false);
-                                show(seen);
+                                show(data);
                             });
         } catch (ManagementException e) {
-            Future<?> unused = ui.access(() -> tellProblem(e));
+            Future<?> unused = ui.access(() -> showProblem(e));
         }
     }
 
     /** Shows an error above the data until the next successful refresh. */
-    protected final void tellProblem(ManagementException e) {
+    protected final void showProblem(ManagementException e) {
         if (e.reason() == ManagementException.Reason.NOT_SIGNED_IN) {
-            CurrentUser.end();
+            CurrentUser.signOut();
         } else {
             problem.setText(ErrorMessages.text(this, e));
             problem.setVisible(true);

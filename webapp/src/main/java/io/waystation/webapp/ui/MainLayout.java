@@ -28,7 +28,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
     private static final long serialVersionUID = 1;
 
     public MainLayout() {
-        Operator operator = CurrentUser.ifAny();
+        Operator operator = CurrentUser.operatorOrNull();
         if (operator == null) {
             return;
         }
@@ -101,7 +101,8 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
     }
 
     private Button signOut() {
-        Button button = new Button(getTranslation("layout.signOut"), event -> CurrentUser.end());
+        Button button =
+                new Button(getTranslation("layout.signOut"), event -> CurrentUser.signOut());
         button.setId("sign-out");
         button.addThemeVariants(ButtonVariant.LUMO_TERTIARY);
         return button;
@@ -109,7 +110,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
 
     @Override
     public void beforeEnter(BeforeEnterEvent event) {
-        if (CurrentUser.ifAny() == null) {
+        if (CurrentUser.operatorOrNull() == null) {
             event.forwardTo(Links.LOGIN);
             return;
         }

@@ -25,14 +25,17 @@ public @interface MenuEntry {
 
     Section section();
 
-    /** The position within the section, ascending. */
+    /** Returns the position within the section; lower values come first. */
     int order();
 
     VaadinIcon icon();
 
-    /** The text key of the label. */
+    /** Returns the text key of the label. */
     String title();
 
-    /** The lowest role that sees the entry. Permissions are enforced by the service, not here. */
+    /**
+     * Returns the lowest role that sees the entry. The management service enforces permissions
+     * separately.
+     */
     Role role() default Role.VIEWER;
 }

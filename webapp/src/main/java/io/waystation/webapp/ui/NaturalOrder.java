@@ -4,7 +4,10 @@ import java.math.BigInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Orders texts ignoring case, and the numbers in them by value: n2 precedes n10. Stateless. */
+/**
+ * Compares strings case-insensitively and their embedded numbers numerically, so n2 precedes n10.
+ * Stateless.
+ */
 final class NaturalOrder {
     private static final Pattern TOKEN = Pattern.compile("(\\d{1,20})|\\D");
 

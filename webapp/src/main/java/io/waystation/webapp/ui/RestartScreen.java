@@ -6,14 +6,18 @@ import com.vaadin.flow.component.html.Paragraph;
 
 import io.waystation.management.service.Operator;
 
-/** A page whose node restarts: it says so, waits, and comes back by itself, signed in. */
+/**
+ * A modal dialog shown while this node restarts. The page reloads, still signed in, once the node
+ * is back.
+ */
 public final class RestartScreen {
 
     /**
-     * Sessions end with the node: when this page's is not known any more, the node is back. The
-     * component library may notice that first, and loads whatever the address is.
+     * A script that polls the Vaadin heartbeat and reloads when the session is rejected, which
+     * means that the node has restarted. It sets the target URL first, because Vaadin may detect
+     * the restart earlier and reload the current URL.
      */
-    private static final String WAIT =
+    private static final String WAIT_SCRIPT =
             """
             history.replaceState(null, '', $1);
             const look = async () => {
@@ -24,7 +28,7 @@ public final class RestartScreen {
                   return;
                 }
               } catch (noAnswer) {
-                // It is down, or not up yet.
+                // The node is still down.
               }
               setTimeout(look, 500);
             };
@@ -34,22 +38,22 @@ public final class RestartScreen {
     private RestartScreen() {}
 
     /**
-     * Has this node restart, as soon as the browser waits for that.
+     * Shows the dialog, and restarts this node once the browser has started polling.
      *
-     * @param path of the page that is there afterwards
+     * @param path the page to load after the restart
      */
-    public static void begin(ConsoleView view, String path) {
+    public static void restartNode(ConsoleView view, String path) {
         Operator operator = view.operator();
         String node = CurrentUser.management().nodeId();
         UI ui = UI.getCurrent();
-        CurrentUser.returnLater();
+        CurrentUser.setResumeCookie();
         Dialog dialog = new Dialog(new Paragraph(view.getTranslation("restart.waits")));
         dialog.setId("restarts");
         dialog.setCloseOnEsc(false);
         dialog.setCloseOnOutsideClick(false);
         dialog.open();
         ui.getPage()
-                .executeJs(WAIT, ui.getUIId(), path)
+                .executeJs(WAIT_SCRIPT, ui.getUIId(), path)
                 .then(
                         waits -> {
                             if (!view.attempt(() -> operator.nodes().restart(node))) {

@@ -9,11 +9,16 @@ import com.vaadin.flow.data.value.ValueChangeMode;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A field that filters every {@link DataGrid} of a page or dialog. Needs the session lock. */
+/**
+ * A field that filters every {@link DataGrid} of a page or dialog. Callers must hold the session
+ * lock.
+ */
 public final class RowFilter extends TextField {
     private static final long serialVersionUID = 1;
 
-    /** Creates a filter for the grids that {@code scope} contains whenever the text changes. */
+    /**
+     * Creates a filter that applies to the grids within {@code scope} each time its text changes.
+     */
     public RowFilter(String id, Component scope) {
         setId(id);
         setPlaceholder(getTranslation("filter.rows"));

@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The lines of a grid that change under the reader's eyes: one that is chosen stays chosen.
+ * A data provider for a grid with live updates. Rows are identified by name, so the selection
+ * survives a refresh.
  *
- * @param <T> a line
+ * @param <T> the row type
  */
 public final class Rows<T> extends ListDataProvider<T> {
 
@@ -20,7 +21,9 @@ public final class Rows<T> extends ListDataProvider<T> {
     private final transient Function<T, String> name;
 
     /**
-     * @param name by which a line is known again
+     * Creates an empty provider.
+     *
+     * @param name returns a row's unique, stable name
      */
     public Rows(Function<T, String> name) {
         super(new ArrayList<>());
@@ -38,12 +41,12 @@ public final class Rows<T> extends ListDataProvider<T> {
         refreshAll();
     }
 
-    /** The line that is chosen in a grid, as it is now. */
-    public Optional<T> chosenIn(Grid<T> grid) {
+    /** Returns the current version of the row that is selected in a grid. */
+    public Optional<T> selectedIn(Grid<T> grid) {
         return grid.asSingleSelect().getOptionalValue().flatMap(row -> find(name.apply(row)));
     }
 
-    /** As it is now. */
+    /** Returns the current version of the row with the given name. */
     public Optional<T> find(String rowName) {
         return getItems().stream().filter(row -> name.apply(row).equals(rowName)).findFirst();
     }

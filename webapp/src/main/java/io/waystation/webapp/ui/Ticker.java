@@ -24,7 +24,10 @@ public final class Ticker {
     private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
     private static final long PERIOD_MS = 2_000;
 
-    /** A refresh that waits for an unreachable broker must not freeze the other pages. */
+    /**
+     * The pool size. There are several threads so that a refresh blocked on an unreachable broker
+     * does not freeze other pages.
+     */
     private static final int THREADS = 8;
 
     private final ScheduledExecutorService pool =
@@ -35,7 +38,7 @@ public final class Ticker {
     public static void whileAttached(Component component, BiConsumer<UI, Operator> task) {
         component.addAttachListener(
                 attached -> {
-                    Operator operator = CurrentUser.ifAny();
+                    Operator operator = CurrentUser.operatorOrNull();
                     if (operator != null) {
                         UI ui = attached.getUI();
                         Future<?> scheduled = of(ui).schedule(() -> task.accept(ui, operator));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** A date and time input in the browser's time zone, which its label names. */
+/** A date and time input in the browser's time zone. The label shows the zone. */
 public final class TimeField extends DateTimePicker {
     private static final long serialVersionUID = 1;
 
@@ -30,7 +30,7 @@ public final class TimeField extends DateTimePicker {
                         .setToday(getTranslation("field.today"))
                         .setCancel(getTranslation("button.cancel")));
         setErrorMessage(getTranslation("field.time"));
-        // Selects the 24-hour clock that all displayed times use.
+        // The UK locale selects the 24-hour clock, which all displayed times use.
         setLocale(Locale.UK);
     }
 

@@ -21,77 +21,80 @@ import java.util.List;
 
 class ServerKeyTest {
 
-    private final Path folder;
+    private final Path directory;
 
-    ServerKeyTest(@TempDir Path folder) {
-        this.folder = folder;
+    ServerKeyTest(@TempDir Path directory) {
+        this.directory = directory;
     }
 
     @Test
-    void aNodeMakesItsCertificateOnceAndKeepsIt() throws Exception {
-        Path tls = folder.resolve("console-tls");
-        // As a node leaves it that was killed while it made one.
-        Path leftover = Files.createDirectory(folder.resolve("console-tls.new"));
+    void createsCertificateOnceAndReusesIt() throws Exception {
+        Path tls = directory.resolve("console-tls");
+        // Simulate the leftovers of a node that was killed while it created the certificate.
+        Path leftover = Files.createDirectory(directory.resolve("console-tls.new"));
         Files.writeString(leftover.resolve("password"), "half");
 
         ServerKey key =
                 ServerKey.ofNode(
                         NodeTls.disabled(),
-                        SelfSignedCertificate.in(
+                        SelfSignedCertificate.loadOrCreate(
                                 tls, "n1", List.of("localhost", "127.0.0.1", "::1")));
-        TlsIdentity made = key.current().get();
+        TlsIdentity created = key.current().get();
         TlsIdentity kept =
-                SelfSignedCertificate.in(tls, "n2", List.of("elsewhere")).read("kept").identity();
+                SelfSignedCertificate.loadOrCreate(tls, "n2", List.of("elsewhere"))
+                        .read("kept")
+                        .identity();
 
-        assertEquals(made.certificate(), kept.certificate());
-        assertEquals("CN=n1", made.certificate().getSubjectX500Principal().getName());
-        assertEquals(3, made.certificate().getSubjectAlternativeNames().size());
-        made.certificate().verify(made.certificate().getPublicKey());
+        assertEquals(created.certificate(), kept.certificate());
+        assertEquals("CN=n1", created.certificate().getSubjectX500Principal().getName());
+        assertEquals(3, created.certificate().getSubjectAlternativeNames().size());
+        created.certificate().verify(created.certificate().getPublicKey());
         assertTrue(key.fingerprint().matches("([0-9A-F]{2}:){31}[0-9A-F]{2}"));
         assertFalse(Files.exists(leftover));
     }
 
     @Test
-    void namesTheSettingOfAKeyStoreThatIsNotThere() throws IOException {
-        Path password = Files.writeString(folder.resolve("password"), "any password");
+    void reportsMissingKeyStore() throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "any password");
 
-        assertTells("console.tls.keystore " + folder.resolve("none"), "none", password);
+        assertFailsWith("console.tls.keystore " + directory.resolve("none"), "none", password);
     }
 
     @Test
-    void namesAPasswordFileThatIsNotThere() {
-        Path password = folder.resolve("none");
+    void reportsMissingPasswordFile() {
+        Path password = directory.resolve("none");
 
-        assertTells(password + " is missing", "own.p12", password);
+        assertFailsWith(password + " is missing", "own.p12", password);
     }
 
     @Test
-    void namesTheSettingOfAFileThatIsNoKeyStore() throws IOException {
-        Path password = Files.writeString(folder.resolve("password"), "any password");
-        Files.writeString(folder.resolve("own.p12"), "no key store at all");
+    void reportsInvalidKeyStore() throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "any password");
+        Files.writeString(directory.resolve("own.p12"), "no key store at all");
 
-        assertTells("console.tls.keystore " + folder.resolve("own.p12"), "own.p12", password);
+        assertFailsWith(
+                "console.tls.keystore " + directory.resolve("own.p12"), "own.p12", password);
     }
 
     @Test
-    void namesTheSettingOfAKeyStoreWithoutAKey() throws Exception {
-        Path password = Files.writeString(folder.resolve("password"), "any password");
+    void reportsKeyStoreWithoutKey() throws Exception {
+        Path password = Files.writeString(directory.resolve("password"), "any password");
         KeyStore empty = KeyStore.getInstance("PKCS12");
         empty.load(null, null);
-        try (OutputStream out = Files.newOutputStream(folder.resolve("own.p12"))) {
+        try (OutputStream out = Files.newOutputStream(directory.resolve("own.p12"))) {
             empty.store(out, "any password".toCharArray());
         }
 
-        assertTells("holds no key", "own.p12", password);
+        assertFailsWith("holds no key", "own.p12", password);
     }
 
-    private void assertTells(String what, String keystore, Path password) {
-        WaystationException told =
+    private void assertFailsWith(String expected, String keystore, Path password) {
+        WaystationException error =
                 assertThrows(
                         WaystationException.class,
                         () ->
                                 ServerKey.configured(
-                                        NodeTls.disabled(), folder.resolve(keystore), password));
-        assertTrue(String.valueOf(told.getMessage()).contains(what), told::getMessage);
+                                        NodeTls.disabled(), directory.resolve(keystore), password));
+        assertTrue(String.valueOf(error.getMessage()).contains(expected), error::getMessage);
     }
 }

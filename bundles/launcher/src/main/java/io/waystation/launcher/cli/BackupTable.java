@@ -5,7 +5,7 @@ import io.waystation.store.lmdb.backup.Backup;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/** Backups that lie in a folder, for people. */
+/** Formats stored backups as a table. Stateless. */
 public final class BackupTable {
 
     private BackupTable() {}
@@ -15,7 +15,7 @@ public final class BackupTable {
                 "group", "messages", "files", "bytes", "position", "created", "node", "folder");
     }
 
-    public static void add(Table table, Backup backup, long messages, Path folder) {
+    public static void add(Table table, Backup backup, long messages, Path directory) {
         table.row(
                 backup.origin().group().value(),
                 messages,
@@ -24,6 +24,6 @@ public final class BackupTable {
                 backup.position(),
                 Instant.ofEpochMilli(backup.origin().timeMs()).toString(),
                 backup.origin().node().value(),
-                folder.toString());
+                directory.toString());
     }
 }

@@ -34,7 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** A command that speaks to a cluster as its clients do. Exit code 1: the cluster said no. */
+/**
+ * Base class of commands that connect to the cluster as a messaging client. They exit with code 1
+ * if the cluster rejects a request.
+ */
 public abstract class ClusterCommand implements Callable<Integer> {
 
     private static final int CONNECT_MS_MAX = 3_000;
@@ -79,7 +82,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    /** What the command does. */
+    /** Runs the command with a connected client. */
     public abstract void run(Waystation client) throws Exception;
 
     @Override
@@ -96,11 +99,14 @@ public abstract class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    /** The local node may know the cause of a failure, which a client cannot see. */
+    /**
+     * Prints a warning if the local node is degraded, because that may explain a failure whose
+     * cause a client cannot see.
+     */
     private void warnOfNodeProblem(WaystationException failure) {
         try {
             String problem =
-                    nameServer == null && NodeLock.isTaken(home()) ? HealthFile.read(home()) : "";
+                    nameServer == null && NodeLock.isHeld(home()) ? HealthFile.read(home()) : "";
             if (!problem.isEmpty()) {
                 warn("this node is degraded: " + problem);
             }
@@ -111,7 +117,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
 
     private ClientOptions options() throws IOException {
         int timeoutMs = timeoutMs();
-        String chosen = nameServer == null ? ofTheNode() : nameServer;
+        String chosen = nameServer == null ? localNameServers() : nameServer;
         Optional<Credentials> credentials = credentials();
         return ClientOptions.of(chosen)
                 .tls(tls())
@@ -169,8 +175,11 @@ public abstract class ClusterCommand implements Callable<Integer> {
         return GlobalOptions.of(spec).home();
     }
 
-    /** The name servers of the node that runs on this home, else those that its settings name. */
-    private String ofTheNode() throws IOException {
+    /**
+     * Returns {@code nameserver.list} if it is set, otherwise the local node's name server: its
+     * actual endpoint if the node is running, or else the configured one.
+     */
+    private String localNameServers() throws IOException {
         Home home = home();
         Settings settings = Settings.load(home.settings(), Map.of());
         String[] list = (String[]) settings.value("nameserver.list");
@@ -178,7 +187,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
             return String.join(";", list);
         }
         String port = settings.advertisedAddress() + ":" + settings.port("nameserver.port");
-        return NodeLock.isTaken(home)
+        return NodeLock.isHeld(home)
                 ? NodeState.read(home)
                         .map(state -> state.roles().get(Role.NAMESERVER.word()))
                         .orElse(port)

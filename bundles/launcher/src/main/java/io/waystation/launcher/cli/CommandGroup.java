@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that only has others under it. */
+/** Base class of commands that only group subcommands. */
 public abstract class CommandGroup implements Runnable {
 
     @Spec private @Nullable CommandSpec spec;

@@ -1,6 +1,6 @@
 package io.waystation.launcher.cli;
 
-/** What the commands share. */
+/** Constants shared by the commands. */
 public final class Commands {
 
     /** Interval at which a command polls another process. */

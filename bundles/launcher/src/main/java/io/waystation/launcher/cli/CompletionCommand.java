@@ -10,6 +10,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.Objects;
 
+/** The {@code waystation completion} command. */
 @Command(name = "completion", description = "Prints the completion script for bash and zsh.")
 public final class CompletionCommand implements Runnable {
     @Spec private @Nullable CommandSpec spec;

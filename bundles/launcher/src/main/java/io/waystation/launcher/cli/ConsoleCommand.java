@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * A command that goes through a node's console, with the permissions and into the audit log of
- * whoever calls it. Exit code 1: it was refused or did not come about.
+ * Base class of commands that call a node's HTTP API. Calls use the caller's permissions and are
+ * audited under the caller's name. The exit code is 1 if the request is rejected or fails.
  */
 public abstract class ConsoleCommand implements Callable<Integer> {
 
@@ -43,7 +43,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    /** What the command does. */
+    /** Runs the command with a signed-in client. */
     public abstract void run(ApiClient client);
 
     @Override
@@ -55,18 +55,18 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Signs in once more. */
+    /** Signs in and returns a new client. */
     public final ApiClient connect() throws IOException {
         if (timeoutSeconds < 1) {
             throw new ParameterException(spec().commandLine(), "--timeout must be positive");
         }
-        return console.connect(limit());
+        return console.connect(timeout());
     }
 
     /**
-     * Shows what came: as it is, or as a table.
+     * Prints an array of objects as a table, or unchanged with {@code --json}.
      *
-     * @param columns fields of each object
+     * @param columns the fields to show for each object
      */
     public final void print(JsonNode objects, String... columns) {
         if (json) {
@@ -85,7 +85,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         out().flush();
     }
 
-    /** The same for a single object. */
+    /** Prints a single object as a one-row table, or as a one-element array with {@code --json}. */
     public final void printOne(JsonNode object, String... columns) {
         print(JsonNodeFactory.instance.arrayNode().add(object), columns);
     }
@@ -101,8 +101,8 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return parts.isEmpty() ? "-" : String.join("+", parts);
     }
 
-    /** For each answer. */
-    public final Duration limit() {
+    /** Returns the timeout for each request. */
+    public final Duration timeout() {
         return Duration.ofSeconds(timeoutSeconds);
     }
 
@@ -114,7 +114,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return Terminal.guard(spec().commandLine().getOut());
     }
 
-    /** For what is told on the way. */
+    /** Returns the writer for progress messages and warnings. */
     public final PrintWriter err() {
         return spec().commandLine().getErr();
     }

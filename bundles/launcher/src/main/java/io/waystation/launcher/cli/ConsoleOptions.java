@@ -44,7 +44,9 @@ public final class ConsoleOptions {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
-    /** Returns whether the command acts as the local node's user, which is an operator. */
+    /**
+     * Returns whether the command signs in as the local node's user, which has the operator role.
+     */
     public boolean isLocal() {
         return console == null && user == null;
     }

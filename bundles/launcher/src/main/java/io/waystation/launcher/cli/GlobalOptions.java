@@ -8,10 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 
 import java.util.Objects;
 
-/** What the top-level command provides to all subcommands. */
+/** The options of the top-level command, which apply to all subcommands. */
 public interface GlobalOptions {
 
-    /** Returns the options of the command line to which a command's {@code @Spec} belongs. */
+    /** Returns the global options of the command line that {@code spec} belongs to. */
     static GlobalOptions of(@Nullable CommandSpec spec) {
         return (GlobalOptions) Objects.requireNonNull(spec).root().userObject();
     }

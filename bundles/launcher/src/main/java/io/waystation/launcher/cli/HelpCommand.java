@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+/** The {@code waystation help} command. */
 @Command(name = "help", description = "Lists the commands, or shows the help for one.")
 public final class HelpCommand implements Callable<Integer> {
 

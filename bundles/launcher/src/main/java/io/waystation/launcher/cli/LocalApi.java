@@ -24,7 +24,7 @@ public final class LocalApi {
      * @throws StartException if the node is not running or has no API
      */
     public static ApiClient connect(Home home, Duration timeout) throws IOException {
-        if (!NodeLock.isTaken(home.requireAccess())) {
+        if (!NodeLock.isHeld(home.requireAccess())) {
             throw new StartException(
                     "No node is running in "
                             + home.root()

@@ -7,29 +7,29 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** A message as one JSON object. Stateless. */
+/** Formats a message as a JSON object. Stateless. */
 public final class MessageText {
 
     private MessageText() {}
 
     public static String json(ReceivedMessage message) {
-        return Json.of(facts(message));
+        return Json.of(fields(message));
     }
 
-    /** What there is to say of a message, its body last. */
-    public static Map<String, Object> facts(ReceivedMessage message) {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("topic", message.topic());
-        facts.put("queueId", message.queue().queueId());
-        facts.put("offset", message.offset());
-        facts.put("id", message.id());
-        facts.put("brokerId", message.brokerMessageId());
-        facts.put("tag", Objects.requireNonNullElse(message.tag(), ""));
-        facts.put("keys", String.join(" ", message.keys()));
-        facts.put("attempt", message.attempt());
-        facts.put("born", Instant.ofEpochMilli(message.bornAtMs()).toString());
-        facts.put("stored", Instant.ofEpochMilli(message.storedAtMs()).toString());
-        facts.put("body", message.text());
-        return facts;
+    /** Returns the message's fields in display order, with the body last. */
+    public static Map<String, Object> fields(ReceivedMessage message) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("topic", message.topic());
+        fields.put("queueId", message.queue().queueId());
+        fields.put("offset", message.offset());
+        fields.put("id", message.id());
+        fields.put("brokerId", message.brokerMessageId());
+        fields.put("tag", Objects.requireNonNullElse(message.tag(), ""));
+        fields.put("keys", String.join(" ", message.keys()));
+        fields.put("attempt", message.attempt());
+        fields.put("born", Instant.ofEpochMilli(message.bornAtMs()).toString());
+        fields.put("stored", Instant.ofEpochMilli(message.storedAtMs()).toString());
+        fields.put("body", message.text());
+        return fields;
     }
 }

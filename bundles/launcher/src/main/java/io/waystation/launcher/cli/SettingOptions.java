@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code -D key=value} of {@code run} and {@code start}. */
+/** The {@code -D key=value} option, which overrides node settings for one run. */
 public final class SettingOptions {
 
     @Option(

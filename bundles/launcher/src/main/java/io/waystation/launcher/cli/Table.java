@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Rows with named columns, as aligned text for people or as JSON for scripts. */
+/** A table with named columns, rendered as aligned text or as JSON. Not thread-safe. */
 public final class Table {
 
     private static final String GAP = "  ";
@@ -35,7 +35,7 @@ public final class Table {
         return this;
     }
 
-    /** A line with the columns' names, then one per row. */
+    /** Returns the table as text: a header line, then one line per row. */
     public String text() {
         StringBuilder text = new StringBuilder();
         int[] widths = IntStream.range(0, columns.size()).map(this::width).toArray();
@@ -62,7 +62,7 @@ public final class Table {
                 .reduce(name.length(), Math::max);
     }
 
-    /** A JSON array of objects, one line each. */
+    /** Returns the table as a JSON array with one object per line. */
     public String json() {
         return rows.stream().map(Json::of).collect(Collectors.joining(",\n ", "[", "]\n"));
     }

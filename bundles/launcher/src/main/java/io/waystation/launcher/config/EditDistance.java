@@ -1,8 +1,6 @@
 package io.waystation.launcher.config;
 
-/**
- * How many letters must be changed, put in or left out to make one word of another (Levenshtein).
- */
+/** Computes the Levenshtein distance between two strings. */
 final class EditDistance {
 
     private EditDistance() {}

@@ -8,10 +8,10 @@ import io.waystation.spi.settings.catalog.SettingsCatalog;
 import java.util.Map;
 import java.util.Optional;
 
-/** The counterparts of the keys of RocketMQ's {@code broker.conf}. Stateless. */
+/** Maps the keys of RocketMQ's {@code broker.conf} to Waystation settings. Stateless. */
 public final class RocketMqKeys {
 
-    /** Keys whose values mean the same here. */
+    /** RocketMQ keys whose values can be copied unchanged, mapped to the Waystation key. */
     private static final Map<String, String> EQUIVALENTS =
             Map.of(
                     "autoCreateTopicEnable", "broker.autoCreateTopic",
@@ -24,7 +24,10 @@ public final class RocketMqKeys {
                     "transactionCheckInterval", "broker.transaction.checkIntervalMs",
                     "transactionCheckMax", "broker.transaction.checksMax");
 
-    /** Copying these could detach a node from its data or its cluster, or weaken its durability. */
+    /**
+     * Advice for keys that are not copied, because copying could detach a node from its data or
+     * cluster, or weaken its durability.
+     */
     private static final Map<String, String> ADVICE =
             Map.ofEntries(
                     entry("brokerClusterName", "set cluster.name on every node"),

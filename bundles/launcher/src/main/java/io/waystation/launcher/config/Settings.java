@@ -20,20 +20,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The checked settings of one run: defaults, overridden by the file, overridden by {@code -D}.
- * Immutable.
+ * The validated settings of one run. {@code -D} options override the file, which overrides the
+ * defaults. Immutable.
  *
- * @param values each setting of the catalogue with its value
- * @param sources where the value of a key was written; keys at their default are absent
+ * @param values the value of every setting in the catalog
+ * @param sources the location at which each key was set; keys at their default are absent
  * @param pluginValues the {@code plugin.NAME.*} entries, not validated
  */
 public record Settings(
         Map<String, Object> values, Map<String, String> sources, Map<String, String> pluginValues) {
 
     /**
-     * Reads and checks everything, so that all errors are reported at once.
+     * Loads and validates all settings, and reports all errors at once.
      *
-     * @throws ConfigurationException naming each mistake with file and line, or {@code -D}
+     * @throws ConfigurationException listing each error with its file and line, or its {@code -D}
+     *     option
      */
     public static Settings load(Path file, Map<String, String> overrides) throws IOException {
         SettingsFile.Content content =
@@ -79,7 +80,7 @@ public record Settings(
                                         setting.type().parse(setting.defaultText())));
         for (SettingsFile.Entry entry : written.values()) {
             if (PluginSettings.ownerOf(entry.key()).isPresent()) {
-                // Validated by the plugin, which may not be installed yet.
+                // The plugin validates its own settings, and it may not be installed yet.
                 pluginValues.put(entry.key(), entry.value());
                 continue;
             }
@@ -107,14 +108,14 @@ public record Settings(
                     + " (see 'waystation help import rocketmq')";
         }
         Optional<String> nearest = nearest(key);
-        // Possibly a secret that was wrapped onto a line of its own.
+        // Do not print the key: it may be a secret that was wrapped onto its own line.
         if (nearest.isEmpty() && !key.contains(".")) {
             return "unknown setting";
         }
         return "unknown setting '"
                 + key
                 + "'"
-                + nearest.map(meant -> ", did you mean " + meant + "?").orElse("");
+                + nearest.map(suggestion -> ", did you mean " + suggestion + "?").orElse("");
     }
 
     private static String optionSource(String key, String value) {
@@ -150,13 +151,16 @@ public record Settings(
         return roles;
     }
 
-    /** By what name clients reach this node. */
+    /** Returns the address by which clients reach this node, which defaults to the bind address. */
     public String advertisedAddress() {
         String advertised = text("advertised.address");
         return advertised.isEmpty() ? text("bind.address") : advertised;
     }
 
-    /** Where {@code key} was written, for a message; its default when nowhere. */
+    /**
+     * Returns the location at which {@code key} was set, for error messages, or "key (default)" if
+     * it was not set.
+     */
     public String source(String key) {
         String source = sources.get(key);
         return source == null ? key + " (default)" : source;

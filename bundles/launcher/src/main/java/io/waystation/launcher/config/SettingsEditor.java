@@ -27,14 +27,15 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Changes {@code etc/waystation.properties} for the next start, and leaves comments and order as
- * they are. With settings with which the node then does not start, it starts as before.
+ * Edits {@code etc/waystation.properties} for the next start, preserving comments and order. If the
+ * node then fails to start, the launcher reverts to the previous settings.
  *
- * <p>A service for bundles: gets the values to be changed by key (an empty one: the default holds
- * again), and gives those of all settings as they hold from the next start on. What cannot be is an
- * {@link IllegalArgumentException} with each mistake, and nothing is written.
+ * <p>Bundles use this class as a service. {@link #apply} takes the new values by key, where an
+ * empty value restores the default, and returns all settings as they will apply after the next
+ * start. Invalid changes throw an {@link IllegalArgumentException} that lists every error, and
+ * nothing is written.
  *
- * @param overrides of the command line, which the next start has, too
+ * @param overrides the command line's {@code -D} options, which also apply to the next start
  */
 public record SettingsEditor(Home home, Map<String, String> overrides)
         implements UnaryOperator<Map<String, String>> {
@@ -44,21 +45,21 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
 
     @Override
     public synchronized Map<String, String> apply(Map<String, String> changes) {
-        List<String> fixed =
+        List<String> conflicts =
                 changes.keySet().stream()
                         .filter(overrides::containsKey)
                         .map(key -> key + " is overridden on the command line")
                         .toList();
-        if (!fixed.isEmpty()) {
-            throw new IllegalArgumentException(String.join("\n", fixed));
+        if (!conflicts.isEmpty()) {
+            throw new IllegalArgumentException(String.join("\n", conflicts));
         }
         try {
             return changes.isEmpty() ? texts(home.settings()) : write(changes);
         } catch (ConfigurationException e) {
-            String place =
+            String location =
                     Pattern.quote(DurableFiles.temporary(home.settings()).toString()) + ":[0-9]+: ";
             throw new IllegalArgumentException(
-                    String.valueOf(e.getMessage()).replaceAll(place, ""), e);
+                    String.valueOf(e.getMessage()).replaceAll(location, ""), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -68,7 +69,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         Path file = home.settings();
         byte[] content =
                 bytes(
-                        changed(SettingsFile.rawLines(Files.readAllBytes(file)), changes),
+                        withChanges(SettingsFile.rawLines(Files.readAllBytes(file)), changes),
                         StandardCharsets.ISO_8859_1);
         DurableFiles.replace(
                 file,
@@ -82,7 +83,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         return texts(file);
     }
 
-    /** Keeps the settings of the last successful start for {@link #takeBack}. */
+    /** Keeps the settings of the last successful start for {@link #rollBack}. */
     private void keepFallback() throws IOException {
         DurableFiles.delete(sibling(home, REFUSED));
         if (!Files.exists(sibling(home, BEFORE))) {
@@ -90,18 +91,24 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         }
     }
 
-    /** Writes a file with the permissions of the settings file: it holds the same secrets. */
-    private static void writeSibling(Home home, String ending, byte[] content) throws IOException {
+    /**
+     * Writes a sibling of the settings file with the same permissions, because it contains the same
+     * secrets.
+     */
+    private static void writeSibling(Home home, String suffix, byte[] content) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(home.settings());
         DurableFiles.replace(
-                sibling(home, ending), content, PosixFilePermissions.asFileAttribute(permissions));
+                sibling(home, suffix), content, PosixFilePermissions.asFileAttribute(permissions));
     }
 
     private static byte[] bytes(List<String> lines, Charset charset) {
         return (String.join("\n", lines) + "\n").getBytes(charset);
     }
 
-    /** Others can read the file as before, but no secret that is new in it. */
+    /**
+     * Returns owner-only permissions if the changes include a secret, and otherwise the file's
+     * current permissions.
+     */
     private static Set<PosixFilePermission> permissions(Path file, Map<String, String> changes)
             throws IOException {
         boolean hasSecret =
@@ -113,9 +120,12 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
                 : Files.getPosixFilePermissions(file);
     }
 
-    /** A new line comes behind the comment that has the default. */
-    public static List<String> changed(List<String> lines, Map<String, String> changes) {
-        Map<String, String> left = new TreeMap<>(changes);
+    /**
+     * Returns the lines with the changes applied. A newly set key is inserted after the comment
+     * that shows its default.
+     */
+    public static List<String> withChanges(List<String> lines, Map<String, String> changes) {
+        Map<String, String> remaining = new TreeMap<>(changes);
         List<String> result = new ArrayList<>();
         for (String line : lines) {
             boolean isComment = line.startsWith("#");
@@ -123,9 +133,9 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
             if (isComment || !changes.containsKey(key)) {
                 result.add(line);
             }
-            add(result, key, left.remove(key));
+            add(result, key, remaining.remove(key));
         }
-        left.forEach((key, value) -> add(result, key, value));
+        remaining.forEach((key, value) -> add(result, key, value));
         return result;
     }
 
@@ -147,25 +157,26 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         return texts;
     }
 
-    /** The node has started with what was written. */
+    /** Deletes the fallback settings once the node has started successfully. */
     public static void confirm(Home home) throws IOException {
         DurableFiles.delete(sibling(home, BEFORE));
     }
 
     /**
-     * After a start that has failed: has the settings be as before they were changed here.
+     * Restores the previous settings after a failed start, and saves the rejected ones in a {@code
+     * .refused} file.
      *
-     * @param why it has failed, written above those that were changed, which are kept aside
-     * @return whether they were changed at all
+     * @param reason the cause of the failure, written as a comment at the top of that file
+     * @return false if there is no edit to revert
      */
-    public static boolean takeBack(Home home, String why) {
+    public static boolean rollBack(Home home, String reason) {
         Path before = sibling(home, BEFORE);
         if (!Files.exists(before)) {
             return false;
         }
         try {
             List<String> refused = new ArrayList<>();
-            why.lines().forEach(line -> refused.add("# " + line));
+            reason.lines().forEach(line -> refused.add("# " + line));
             refused.addAll(
                     new String(Files.readAllBytes(home.settings()), StandardCharsets.UTF_8)
                             .lines()
@@ -178,7 +189,7 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         }
     }
 
-    private static Path sibling(Home home, String ending) {
-        return home.settings().resolveSibling(Home.SETTINGS_FILE + "." + ending);
+    private static Path sibling(Home home, String suffix) {
+        return home.settings().resolveSibling(Home.SETTINGS_FILE + "." + suffix);
     }
 }

@@ -11,14 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads {@code key = value} lines and remembers where each stands.
+ * Reads {@code key = value} lines and records the line number of each.
  *
- * <p>{@link java.util.Properties} is not used because it forgets line numbers and gives backslashes
- * a meaning.
+ * <p>{@link java.util.Properties} is not used because it discards line numbers and treats
+ * backslashes as escapes.
  */
 public final class SettingsFile {
 
-    /** A file larger than this is not one of settings. */
+    /** Maximum size of a settings file. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final Pattern ENTRY = Pattern.compile("([\\w.-]+)\\h*[=:＝：]\\h*(.*)");
@@ -28,13 +28,13 @@ public final class SettingsFile {
             Pattern.compile("^[\\s\\h\\uFEFF]+|(?<![\\s\\h])[\\s\\h]++$");
 
     /**
-     * One written value.
+     * One key-value pair.
      *
-     * @param source where it was written, as told to the operator: {@code file:line} or {@code -D}
+     * @param source its location for error messages: {@code file:line} or {@code -D}
      */
     public record Entry(String key, String value, String source) {}
 
-    /** What a file holds: its entries, and the lines that are none. */
+    /** The parsed entries of a file, and an error message for each invalid line. */
     public record Content(List<Entry> entries, List<String> problems) {}
 
     private SettingsFile() {}
@@ -45,7 +45,10 @@ public final class SettingsFile {
         }
     }
 
-    /** Problems never quote a line, which may contain a secret. */
+    /**
+     * Parses settings from a stream. Error messages never quote a line, because it may contain a
+     * secret.
+     */
     public static Content read(InputStream in, String name) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {
@@ -90,7 +93,7 @@ public final class SettingsFile {
         return new String(utf8, StandardCharsets.UTF_8).replace("\uFEFF", "");
     }
 
-    /** Returns text in the form of {@link #rawLines}. */
+    /** Encodes text as UTF-8 with one character per byte, as {@link #rawLines} does. */
     static String encode(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }

@@ -56,7 +56,10 @@ final class SettingsRules {
         }
     }
 
-    /** A large record gets a journal file of its own, while the previous one is still in use. */
+    /**
+     * Checks that the journal can hold two of the largest records, because a large record gets its
+     * own journal file while the previous file is still in use.
+     */
     private static void checkMessageSize(Settings settings, List<String> problems) {
         String key = "broker.message.bytesMax";
         long required = 2L * (MessageLimits.STORED_BYTES_MAX + (1 << 20));
@@ -93,9 +96,8 @@ final class SettingsRules {
     }
 
     /**
-     * Two ports that were both written must differ. One that is at its default is left out: what it
-     * is for may not even be installed, and if it is, the port is told when it turns out to be
-     * taken.
+     * Checks that explicitly configured ports differ. Default ports are skipped, because their
+     * component may not be installed; if it is, the conflict is reported when the port is opened.
      */
     private static void checkPorts(Settings settings, List<String> problems) {
         Map<Integer, String> users = new HashMap<>();

@@ -17,9 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A file that occupies disk space and is deleted when the disk is full. Freeing space needs space:
- * signing in, shortening retention and trimming a log all write before anything is deleted. The
- * file is smaller than the space that brokers leave free, so new messages cannot take its place.
+ * A placeholder file that is deleted when the disk is full. Signing in, shortening retention and
+ * trimming a log all write before they delete anything, so they need some free space. The file is
+ * smaller than the space that brokers leave free, so new messages cannot use up the released space.
  */
 public final class EmergencyReserve {
     private static final Logger LOG = LoggerFactory.getLogger(EmergencyReserve.class);
@@ -28,7 +28,10 @@ public final class EmergencyReserve {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final long PLENTY_BYTES = 2L << 30;
 
-    /** Keeps the write away from a start, and from a disk that has only just recovered. */
+    /**
+     * Delay before the file is created, so that writing it does not compete with startup or refill
+     * a disk that has just recovered.
+     */
     private static final long CREATION_DELAY_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final File directory;

@@ -1,6 +1,6 @@
 package io.waystation.launcher.home;
 
-/** Another node runs on the same home (exit code 3). */
+/** Thrown when another node is running in the same home directory (exit code 3). */
 public final class AlreadyRunningException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * What the build wrote into the jar.
+ * Version information that the build writes into the launcher's jar.
  *
- * @param version of the appliance
- * @param slf4jVersion of the logging API that bundles get from the class path
+ * @param version the Waystation version
+ * @param slf4jVersion the version of the logging API that bundles load from the class path
  */
 public record Build(String version, String slf4jVersion) {
 
@@ -24,7 +24,8 @@ public record Build(String version, String slf4jVersion) {
                         "build.properties is missing in the launcher's jar");
             }
             properties.load(in);
-            // A package has a more precise version than the Maven build that it was made from.
+            // An OS package's VERSION file is more precise than the Maven version, so it takes
+            // precedence.
             String installation = System.getProperty(Installation.PROPERTY);
             if (installation != null && Files.exists(Path.of(installation, "VERSION"))) {
                 properties.setProperty(

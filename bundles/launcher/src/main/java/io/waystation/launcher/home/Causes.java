@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One line from a chain of exceptions: what each adds to the one before. */
+/** Formats an exception chain as one line, omitting causes that repeat the previous message. */
 public final class Causes {
 
     private static final int DEPTH_MAX = 10;
@@ -27,8 +27,8 @@ public final class Causes {
 
     private static String part(Throwable cause) {
         String message = cause.getMessage();
-        // Our own exceptions and the framework's are written for people; of others the kind matters
-        // too.
+        // Launcher and OSGi messages are self-explanatory. Other exceptions also need their type
+        // name.
         boolean plain =
                 cause instanceof StartException
                         || cause.getClass().getName().startsWith("org.osgi.");

@@ -2,7 +2,7 @@ package io.waystation.launcher.home;
 
 import java.util.List;
 
-/** Settings that cannot be used (exit code 2): each problem is one line for the operator. */
+/** Thrown for invalid settings (exit code 2). The message has one line per error. */
 public final class ConfigurationException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

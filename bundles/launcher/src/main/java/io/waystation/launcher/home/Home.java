@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Everything of a node that changes: {@code etc}, {@code data}, {@code log}, and plugins of its
- * own.
+ * A node's home directory, which holds its mutable files: {@code etc}, {@code data}, {@code log}
+ * and {@code plugins}.
  *
- * @param root its folder, absolute
+ * @param root the absolute path of the directory
  */
 public record Home(Path root) {
 
@@ -30,7 +30,7 @@ public record Home(Path root) {
         return root.resolve("data");
     }
 
-    /** The data of each broker group, in a folder of its name. */
+    /** Returns the directory that contains one data directory per broker group. */
     public Path groups() {
         return data().resolve("groups");
     }
@@ -43,7 +43,10 @@ public record Home(Path root) {
         return root.resolve("plugins");
     }
 
-    /** Framework state: made anew at each start, so that no cut-off write can matter. */
+    /**
+     * Returns the OSGi framework's storage directory. It is recreated at each start, so an
+     * interrupted write cannot corrupt it.
+     */
     public Path container() {
         return data().resolve("container");
     }
@@ -60,23 +63,28 @@ public record Home(Path root) {
         return (Files.isWritable(etc()) ? etc() : root).resolve(MEMBERSHIP_FILE);
     }
 
-    /** Keys of the node itself, for its user; absent before there are client users. */
+    /**
+     * Returns the file with the node's own client credentials, for the node's OS user. It does not
+     * exist until there are client users.
+     */
     public Path clientKeys() {
         return data().resolve("client-keys");
     }
 
-    /** What a node that was started in the background prints. */
+    /** Returns the file that captures the output of a node started in the background. */
     public Path output() {
         return log().resolve("output.log");
     }
 
-    /** Makes what is absent; a file that is there is never touched. */
+    /**
+     * Creates missing directories and default configuration files. Never modifies an existing file.
+     */
     public void create(Installation installation) {
         try {
-            for (Path folder : List.of(etc(), log(), plugins())) {
-                Files.createDirectories(folder);
+            for (Path directory : List.of(etc(), log(), plugins())) {
+                Files.createDirectories(directory);
             }
-            // Messages and secrets are in there: nobody else's business on this machine.
+            // The data directory holds messages and secrets, so only its owner may access it.
             Files.createDirectories(
                     data(),
                     PosixFilePermissions.asFileAttribute(
@@ -103,7 +111,10 @@ public record Home(Path root) {
         }
     }
 
-    /** Returns this home, or fails if the caller may not see whether its node is running. */
+    /**
+     * Returns this home, or fails if the caller lacks the permission to check whether its node is
+     * running.
+     */
     public Home requireAccess() {
         for (Path directory : List.of(root, data())) {
             if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The installed tree, which a running node only reads.
+ * The installation directory, which a running node only reads.
  *
- * @param root its folder, absolute
+ * @param root the absolute path of the directory
  */
 public record Installation(Path root) {
 
-    /** Set by {@code bin/waystation}. */
+    /** The system property that names the installation directory; set by {@code bin/waystation}. */
     static final String PROPERTY = "waystation.install";
 
     public static Installation find() {
@@ -44,7 +44,10 @@ public record Installation(Path root) {
         return root.resolve("plugins");
     }
 
-    /** Returns the command of the current release, which may be newer than this one. */
+    /**
+     * Returns the start script of the currently installed release, which may be newer than the
+     * running one.
+     */
     public Path script() {
         return Path.of(System.getProperty("waystation.current", root.toString()))
                 .resolve("bin")

@@ -15,11 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Sets the log up from {@code etc/logback.xml} of the home. */
+/** Configures Logback from {@code etc/logback.xml} in the home directory. */
 public final class Logging {
 
-    /** Where the log goes; used by {@code etc/logback.xml}. */
-    static final String FOLDER_PROPERTY = "waystation.log";
+    /** The system property that names the log directory; used by {@code etc/logback.xml}. */
+    static final String DIRECTORY_PROPERTY = "waystation.log";
 
     /** Libraries that start in the background, and so may still be starting when the node stops. */
     private static final List<String> BACKGROUND_LIBRARIES =
@@ -40,8 +40,9 @@ public final class Logging {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         LogEscaping.install();
-        // Not a property of the context, which forgets it when it takes a change of the file.
-        System.setProperty(FOLDER_PROPERTY, home.log().toString());
+        // Use a system property, because Logback clears context properties when it reloads the
+        // file.
+        System.setProperty(DIRECTORY_PROPERTY, home.log().toString());
         JoranConfigurator configurator = new JoranConfigurator();
         configurator.setContext(context);
         try {
@@ -52,7 +53,7 @@ public final class Logging {
         new StatusPrinter2().printInCaseOfErrorsOrWarnings(context);
     }
 
-    /** For commands that speak to nodes: what their client logs it also throws. */
+    /** Disables logging for client commands, whose errors are also thrown as exceptions. */
     public static void mute() {
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLogger(Logger.ROOT_LOGGER_NAME)
@@ -68,7 +69,7 @@ public final class Logging {
         BACKGROUND_LIBRARIES.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
     }
 
-    /** Writes out what is still held back; nothing can be logged afterwards. */
+    /** Flushes buffered log events and stops logging. */
     public static void close() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }

@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets one node run on a data folder. The operating system frees the lock with the process, however
- * it ends, so nothing stale can remain; the file itself stays.
+ * A file lock that allows only one node per data directory. The operating system releases it when
+ * the process exits for any reason, so it cannot go stale. The lock file is never deleted.
  */
 public final class NodeLock implements AutoCloseable {
 
     /**
-     * {@code status} holds the lock for a moment when no node runs: that is not "already running".
+     * Number of lock attempts. {@code status} briefly holds the lock when no node is running, which
+     * must not be mistaken for a running node.
      */
     private static final int ATTEMPTS = 10;
 
@@ -31,8 +32,8 @@ public final class NodeLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Takes the lock; empty when a running node has it. */
-    public static Optional<NodeLock> take(Home home) {
+    /** Acquires the lock. Returns empty if a running node holds it. */
+    public static Optional<NodeLock> tryAcquire(Home home) {
         for (int attempt = 1; ; attempt++) {
             Optional<NodeLock> lock = tryOnce(file(home));
             if (lock.isPresent() || attempt == ATTEMPTS) {
@@ -42,13 +43,13 @@ public final class NodeLock implements AutoCloseable {
         }
     }
 
-    /** Whether a node runs on this home. */
-    public static boolean isTaken(Home home) {
+    /** Returns whether a node is running in this home directory. */
+    public static boolean isHeld(Home home) {
         if (!Files.exists(file(home))) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(file(home), StandardOpenOption.READ)) {
-            // Shared: does not disturb others who only look.
+            // Use a shared lock so that concurrent checks do not interfere with each other.
             FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true);
             return lock == null;
         } catch (OverlappingFileLockException e) {
@@ -84,7 +85,7 @@ public final class NodeLock implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            // Nothing was written through it and the lock is not ours: there is nothing to lose.
+            // Nothing was written to the channel, so a failed close loses no data.
             LoggerFactory.getLogger(NodeLock.class).debug("closing the lock file", e);
         }
     }

@@ -1,6 +1,9 @@
 package io.waystation.launcher.home;
 
-/** The node cannot start or go on (exit code 1); the message is a sentence for the operator. */
+/**
+ * Thrown when the node cannot start or a command cannot continue (exit code 1). The message is
+ * shown to the operator.
+ */
 public final class StartException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

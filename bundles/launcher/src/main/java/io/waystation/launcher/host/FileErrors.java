@@ -9,7 +9,10 @@ import java.nio.file.NoSuchFileException;
 public final class FileErrors {
     private FileErrors() {}
 
-    /** Returns the file and the cause, which the JDK often leaves to the exception's type. */
+    /**
+     * Returns the file name and the cause. The JDK often conveys the cause only through the
+     * exception's type.
+     */
     public static String describe(IOException error) {
         return error.getMessage()
                 + switch (error) {

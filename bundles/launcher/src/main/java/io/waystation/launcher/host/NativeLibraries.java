@@ -70,7 +70,10 @@ public final class NativeLibraries {
         }
     }
 
-    /** Deletes the directory. A node halts its JVM, which skips the libraries' own clean-up. */
+    /**
+     * Deletes the chosen directory. This is needed because a node halts its JVM, which skips the
+     * libraries' own cleanup.
+     */
     public static synchronized void cleanUp() {
         Path directory = chosen;
         if (directory == null) {

@@ -132,7 +132,10 @@ record AclReader(ImportPlan plan) {
         return permission.toString();
     }
 
-    /** RocketMQ's lists exempt addresses from authentication; they restrict nobody. */
+    /**
+     * Reports address allow-lists as unsupported. In RocketMQ they only exempt addresses from
+     * authentication, so dropping them grants no extra access.
+     */
     private void reportAddresses(String user, @Nullable Object addresses) {
         list(addresses).stream()
                 .map(address -> text(address, "an address"))

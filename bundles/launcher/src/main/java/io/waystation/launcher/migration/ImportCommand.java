@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** {@code waystation import}. */
+/** The {@code waystation import} command. */
 @Command(
         name = "import",
         description = "Imports the configuration of another message broker.",
@@ -80,7 +80,7 @@ public final class ImportCommand extends CommandGroup {
 
         private void apply(ImportPlan plan, Waystation client) throws IOException {
             Importer importer = new Importer(plan);
-            // First, so that a wrong password changes nothing.
+            // Import users first, so that a wrong password fails before anything is changed.
             if (!plan.items(ImportItem.User.class).isEmpty()) {
                 try (ApiClient api = console.connect(API_TIMEOUT)) {
                     importer.importUsers(api);

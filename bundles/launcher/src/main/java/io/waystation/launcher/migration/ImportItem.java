@@ -6,7 +6,7 @@ import io.waystation.wire.body.TopicConfig;
 
 import java.util.Map;
 
-/** Something that an import creates. Immutable. */
+/** A setting, topic, consumer group or user to import. Immutable. */
 sealed interface ImportItem {
 
     Kind kind();
@@ -22,6 +22,8 @@ sealed interface ImportItem {
     }
 
     /**
+     * A node setting.
+     *
      * @param name RocketMQ's key
      */
     record NodeSetting(String name, String key, String value) implements ImportItem {
@@ -88,6 +90,8 @@ sealed interface ImportItem {
     }
 
     /**
+     * A client user.
+     *
      * @param name the access key
      */
     record User(

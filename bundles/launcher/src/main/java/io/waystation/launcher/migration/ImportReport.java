@@ -18,23 +18,25 @@ final class ImportReport {
     }
 
     enum Result {
-        /** Valid; reported by a dry run. */
+        /** The item is valid and would be imported. Only a dry run reports this result. */
         READY,
         IMPORTED,
-        /** Already present, and left unchanged. */
+        /** The item already exists and was left unchanged. */
         KEPT,
-        /** Internal to RocketMQ. */
+        /** The item is internal to RocketMQ. */
         SKIPPED,
-        /** Left to the operator. */
+        /** The item requires manual action by the operator. */
         MANUAL,
-        /** Has no counterpart. */
+        /** The item has no counterpart in Waystation. */
         UNSUPPORTED,
         FAILED
     }
 
     private record Row(Kind kind, String name, Result result, String detail) {}
 
-    /** A set, because the files of several brokers repeat each other. */
+    /**
+     * The report's rows. A set removes the duplicates that come from the files of several brokers.
+     */
     private final Set<Row> rows = new LinkedHashSet<>();
 
     void add(Kind kind, String name, Result result, String detail) {
@@ -45,7 +47,7 @@ final class ImportReport {
         return rows.stream().filter(row -> row.result == Result.FAILED).count();
     }
 
-    /** Returns the rows, those that need attention last. */
+    /** Returns the report as a table, with the rows that need attention last. */
     Table table() {
         Table table = new Table("result", "kind", "name", "detail");
         rows.stream()
@@ -53,11 +55,12 @@ final class ImportReport {
                         Comparator.comparing(Row::result)
                                 .thenComparing(Row::kind)
                                 .thenComparing(Row::name))
-                .forEach(row -> table.row(word(row.result), word(row.kind), row.name, row.detail));
+                .forEach(
+                        row -> table.row(label(row.result), label(row.kind), row.name, row.detail));
         return table;
     }
 
-    private static String word(Enum<?> value) {
+    private static String label(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 }

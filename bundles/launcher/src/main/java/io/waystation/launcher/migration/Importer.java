@@ -100,7 +100,10 @@ record Importer(ImportPlan plan) {
         }
     }
 
-    /** An identical item is written again: an earlier attempt may have missed a broker group. */
+    /**
+     * Writes an item unless a different definition exists. An identical item is written again,
+     * because an earlier attempt may have missed a broker group.
+     */
     private void create(ImportItem item, @Nullable ImportItem existing, Runnable write) {
         if (existing != null && !existing.matches(item)) {
             report(

@@ -19,13 +19,18 @@ import java.util.regex.Pattern;
  */
 final class LiteralYaml {
 
-    /** YAML forbids these even in comments, where text in a legacy encoding can decode to them. */
+    /**
+     * C1 control characters. YAML forbids them even in comments, but text in a legacy encoding can
+     * decode to them.
+     */
     private static final Pattern C1_CONTROLS = Pattern.compile("[\\x80-\\x9f]");
 
     private LiteralYaml() {}
 
     /**
-     * @throws IllegalArgumentException with the position of the error
+     * Parses a YAML document.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message gives the line number
      */
     static @Nullable Object parse(String text) {
         LoaderOptions options = new LoaderOptions();
@@ -42,7 +47,7 @@ final class LiteralYaml {
         try {
             return yaml.load(C1_CONTROLS.matcher(text).replaceAll("\uFFFD"));
         } catch (YAMLException | IllegalArgumentException | ClassCastException e) {
-            // The parser's message quotes the line, which may contain a secret.
+            // Omit the parser's message, because it quotes the line, which may contain a secret.
             throw new IllegalArgumentException(
                     "invalid YAML"
                             + position(e)

@@ -33,11 +33,11 @@ record MetadataReader(ImportPlan plan) {
     private static final Pattern INTERNAL_TOPIC =
             Pattern.compile("RMQ_SYS_.*|SELF_TEST_TOPIC|BenchmarkTest");
 
-    /** These attribute values describe every topic here. */
+    /** Topic attributes that hold for every Waystation topic and therefore need no import. */
     private static final Map<String, String> IMPLIED_ATTRIBUTES =
             Map.of("cleanup.policy", "DELETE", "queue.type", "SimpleCQ");
 
-    /** As lenient as fastjson, with which RocketMQ reads and writes these files. */
+    /** A parser as lenient as fastjson, which RocketMQ uses for these files. */
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .enable(
@@ -148,7 +148,10 @@ record MetadataReader(ImportPlan plan) {
                         && isTemplate(table.path(replyOwner).path("perm").asInt()));
     }
 
-    /** RocketMQ sets this bit on the topics that it names after its cluster and its broker. */
+    /**
+     * Returns whether the inherit bit is set, which RocketMQ does for the topics named after its
+     * cluster and broker.
+     */
     private static boolean isTemplate(int perm) {
         return (perm & QueueData.PERM_INHERIT) != 0;
     }

@@ -25,7 +25,7 @@ final class RocketMqFiles {
     private RocketMqFiles() {}
 
     /**
-     * Reads files, and the files with RocketMQ's standard names in directories.
+     * Reads the given files. In a directory, reads the files that have RocketMQ's standard names.
      *
      * @throws ConfigurationException naming every file that cannot be read
      */
@@ -89,7 +89,10 @@ final class RocketMqFiles {
         return name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
     }
 
-    /** Names and values are ASCII, so comments in another encoding do no harm. */
+    /**
+     * Reads a file as text. Names and values are ASCII, so comments in another encoding are
+     * harmless.
+     */
     private static String text(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);

@@ -4,11 +4,11 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 
-/** Functions of the C library for which Java has nothing. */
+/** Looks up C library functions that have no Java equivalent. */
 final class CLibrary {
     private CLibrary() {}
 
-    @SuppressWarnings("restricted") // the installed script allows it
+    @SuppressWarnings("restricted") // The start script enables native access.
     static MethodHandle function(String name, FunctionDescriptor types, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), types, options);

@@ -23,15 +23,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Runs the controller's {@link QuorumRecovery} on a stopped node, whose lock the caller holds. A
- * refusal is a {@link StartException}.
+ * Runs the controller's {@link QuorumRecovery} on a stopped node. The caller must hold the node's
+ * lock. A rejected recovery throws {@link StartException}.
  */
 public record ClusterRecovery(Home home, Settings settings) {
     private static final String IMPLEMENTATION = "io.waystation.controller.node.OfflineRecovery";
     private static final String BUNDLES = "(waystation-controller|h2)-.*\\.jar";
 
     /**
-     * Returns the plan, after carrying it out unless this is a dry run.
+     * Computes the recovery plan, executes it unless this is a dry run, and returns it.
      *
      * @param lost the nodes whose replicas are lost; null for all other voters
      */
@@ -60,7 +60,10 @@ public record ClusterRecovery(Home home, Settings settings) {
         }
     }
 
-    /** Keeps a node from starting on partly recovered data. */
+    /**
+     * Fails if a recovery was interrupted, so that the node does not start on partly recovered
+     * data.
+     */
     static void requireComplete(Home home) {
         if (Files.exists(marker(home))) {
             throw new StartException(
@@ -74,7 +77,10 @@ public record ClusterRecovery(Home home, Settings settings) {
         return home.data().resolve("recovery.incomplete");
     }
 
-    /** The controller is a bundle, and normally not on the launcher's class path. */
+    /**
+     * Returns the controller and H2 jars, unless the controller is already on the class path. It
+     * normally is not, because it is a bundle.
+     */
     private URL[] bundles() throws IOException {
         List<URL> urls = new ArrayList<>();
         if (getClass().getResource("/" + IMPLEMENTATION.replace('.', '/') + ".class") == null) {

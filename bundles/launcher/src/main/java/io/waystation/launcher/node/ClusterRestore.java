@@ -17,19 +17,20 @@ import java.util.List;
  * restored from the same backups, they start as a new cluster with identical replicas.
  */
 record ClusterRestore(Home home) {
-    /** What refers to the old cluster's logs, terms and id, in the data directory. */
+    /** The entries of the data directory that refer to the old cluster's logs, terms and id. */
     private static final List<String> REPLACED =
             List.of("groups", "controller", "topology", "cluster.properties", "cluster-nodes");
 
-    /** Returns what a restore would delete. */
+    /** Returns the paths that a restore would delete. */
     List<Path> replaced() {
         return REPLACED.stream().map(home.data()::resolve).filter(Files::exists).toList();
     }
 
     /**
-     * Copies the stores beside the old data, and then deletes that.
+     * Restores the stores to a staging directory, then deletes the old data and moves them into
+     * place.
      *
-     * @param beforeStart the last change; the node cannot start until it has succeeded
+     * @param beforeStart the final step; the node cannot start until it has succeeded
      */
     void run(List<RestorePoint> points, long offsetGap, Restore.FileWork beforeStart)
             throws IOException {
@@ -62,7 +63,10 @@ record ClusterRestore(Home home) {
         DurableFiles.delete(marker());
     }
 
-    /** Keeps a node from starting on a mixture of old and restored data. */
+    /**
+     * Fails if a restore was interrupted, so that the node does not start on a mixture of old and
+     * restored data.
+     */
     void requireComplete() {
         if (Files.exists(marker())) {
             throw new StartException(

@@ -21,16 +21,22 @@ final class CompilerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);
     private static final Path THREADS = Path.of("/proc/self/task");
 
-    /** As the system has it: fifteen characters, behind {@code C1} or {@code C2}. */
-    private static final String NAME = " CompilerThre";
+    /**
+     * The suffix of a compiler thread's name after {@code C1} or {@code C2}, as truncated by Linux
+     * to 15 characters.
+     */
+    private static final String NAME_SUFFIX = " CompilerThre";
 
     private static final int PRIO_PROCESS = 0;
     private static final int NICE = 10;
 
     private CompilerThreads() {}
 
-    /** Compilers that the JVM starts later are started by these, and are as nice. */
-    static void yieldToOthers() {
+    /**
+     * Lowers the priority of the running compiler threads. They start any later compiler threads,
+     * which inherit their nice value.
+     */
+    static void lowerPriority() {
         try (Stream<Path> threads = Files.list(THREADS)) {
             List<Path> compilers = threads.filter(CompilerThreads::isCompiler).toList();
             MethodHandle setPriority =
@@ -48,8 +54,8 @@ final class CompilerThreads {
 
     private static boolean isCompiler(Path thread) {
         try {
-            return Files.readString(thread.resolve("comm")).strip().endsWith(NAME);
-        } catch (IOException endedByNow) {
+            return Files.readString(thread.resolve("comm")).strip().endsWith(NAME_SUFFIX);
+        } catch (IOException threadExited) {
             return false;
         }
     }

@@ -38,7 +38,7 @@ public final class HealthFile implements AllServiceListener {
         this.file = file;
     }
 
-    /** Keeps the file up to date for the life of the framework. */
+    /** Keeps the file up to date while the OSGi framework is running. */
     static void maintain(Home home, BundleContext context) {
         try {
             HealthFile health = new HealthFile(new RandomAccessFile(path(home).toFile(), "rw"));

@@ -38,27 +38,29 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * One run of a node, from the lock on its data to the end of the process.
+ * The lifecycle of one node, from locking its data directory to process exit.
  *
- * <p>The main thread starts it and waits; on a signal the JVM's shutdown thread stops it. Whoever
- * comes first to {@link #stop} does it, the other waits.
+ * <p>The main thread starts the node and waits. On a signal, the JVM's shutdown hook stops it. The
+ * first thread to call {@link #stop} performs the shutdown, and other callers block until it
+ * completes.
  */
 public final class Node {
 
     /**
-     * How long a stop may take (a system property for etc/jvm.options); {@code waystation stop}
-     * waits longer.
+     * The shutdown timeout, configurable through a system property in etc/jvm.options. {@code
+     * waystation stop} waits longer than the default.
      */
-    static final Duration STOP_LIMIT =
+    static final Duration STOP_TIMEOUT =
             Duration.ofSeconds(Integer.getInteger("waystation.stop.limit", 20));
 
     /**
-     * How long the components' constructors may take in sum: they open ports, they do not recover.
+     * The total time allowed for the components' constructors, which only open ports and do not run
+     * recovery.
      */
-    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Property of the services that bundles are offered. */
-    private static final String SERVICE = "waystation.node";
+    /** The service property that identifies the services which the launcher provides to bundles. */
+    private static final String SERVICE_PROPERTY = "waystation.node";
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -101,22 +103,22 @@ public final class Node {
     /**
      * Runs a node until it is stopped.
      *
-     * @param out where the READY line goes
-     * @return the exit code when the node ended by itself; a signal ends the JVM instead
+     * @param out the stream for the READY line
+     * @return the exit code; after a signal, the JVM exits and this method does not return
      */
     public static int run(
             Installation installation, Home home, Map<String, String> overrides, PrintStream out)
             throws IOException, InterruptedException {
         home.create(installation);
         Settings settings = Settings.load(home.settings(), overrides);
-        try (NodeLock _ = NodeLock.take(home).orElseThrow(() -> alreadyRunning(home))) {
+        try (NodeLock _ = NodeLock.tryAcquire(home).orElseThrow(() -> alreadyRunning(home))) {
             Logging.configure(home);
             EmergencyReserve.maintain(home.data());
             Thread unused =
                     Thread.ofPlatform()
                             .daemon()
                             .name("compiler-threads")
-                            .start(CompilerThreads::yieldToOthers);
+                            .start(CompilerThreads::lowerPriority);
             PendingRestore.carryOut(home, settings);
             return new Node(installation, home, settings, out, overrides).run();
         }
@@ -135,7 +137,7 @@ public final class Node {
     private int run() throws IOException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            tell(state);
+            writeState(state);
             LOG.info(
                     "Starting Waystation {}: node {}, home {}",
                     build.version(),
@@ -151,13 +153,13 @@ public final class Node {
             // At this level the stack trace goes to the log file but not to the terminal.
             LOG.info("Failed to start", e);
             exitCode = ExitCode.FAILED;
-            if (SettingsEditor.takeBack(home, String.valueOf(e.getMessage()))) {
+            if (SettingsEditor.rollBack(home, String.valueOf(e.getMessage()))) {
                 LOG.warn("Restarting with the previous settings");
                 restart();
                 waitIfStopping();
             }
         } catch (IllegalStateException e) {
-            // The framework is taken away under a start that is still going on.
+            // A concurrent shutdown can stop the framework while the start is still in progress.
             waitIfStopping();
             throw e;
         }
@@ -166,35 +168,42 @@ public final class Node {
     }
 
     private void start() throws IOException, InterruptedException {
-        Container made = Container.boot(installation, home, build);
-        container = made;
-        HealthFile.maintain(home, made.context());
-        offer(made.context(), Consumer.class, new ProblemReport(made.context()), "problem");
-        offer(
-                made.context(),
+        Container current = Container.boot(installation, home, build);
+        container = current;
+        HealthFile.maintain(home, current.context());
+        registerService(
+                current.context(), Consumer.class, new ProblemReport(current.context()), "problem");
+        registerService(
+                current.context(),
                 Consumer.class,
                 (Consumer<String>) this::stopAsDuplicate,
                 "duplicate");
-        SettingsPublisher.publish(made.context(), settings, home, editor.overrides());
-        offer(made.context(), Runnable.class, this::restart, "restart");
-        offer(made.context(), UnaryOperator.class, editor, "settings");
-        Set<Role> roles = rolesToRun(made.installedRoles());
+        SettingsPublisher.publish(current.context(), settings, home, editor.overrides());
+        registerService(current.context(), Runnable.class, this::restart, "restart");
+        registerService(current.context(), UnaryOperator.class, editor, "settings");
+        Set<Role> roles = rolesToRun(current.installedRoles());
         Ports.check(settings, roles);
-        made.startRoles(PendingRestore.isReplayDue(home) ? Duration.ofDays(1) : START_LIMIT);
-        Components components = new Components(made.context(), made::isOurs);
+        current.startRoles(PendingRestore.isReplayDue(home) ? Duration.ofDays(1) : START_TIMEOUT);
+        Components components = new Components(current.context(), current::isBuiltIn);
         components.throwIfAnyFailed();
-        made.startPlugins();
+        current.startPlugins();
         Readiness readiness =
-                new Readiness(made.context(), components, roles, settings.text("broker.strategy"));
+                new Readiness(
+                        current.context(), components, roles, settings.text("broker.strategy"));
         Map<Role, String> endpoints = readiness.await();
-        ready(endpoints, readiness.notes());
+        markReady(endpoints, readiness.notes());
     }
 
-    private static <T> void offer(BundleContext context, Class<T> type, T service, String word) {
-        context.registerService(type, service, FrameworkUtil.asDictionary(Map.of(SERVICE, word)));
+    private static <T> void registerService(
+            BundleContext context, Class<T> type, T service, String name) {
+        context.registerService(
+                type, service, FrameworkUtil.asDictionary(Map.of(SERVICE_PROPERTY, name)));
     }
 
-    /** For the transport. Returns at once; with this exit code, systemd does not restart a node. */
+    /**
+     * Shuts the node down asynchronously when the transport detects that it is a duplicate. The
+     * exit code keeps systemd from restarting it.
+     */
     private void stopAsDuplicate(String reason) {
         if (!stopping) {
             stopping = true;
@@ -220,7 +229,7 @@ public final class Node {
         return roles;
     }
 
-    private synchronized void ready(Map<Role, String> endpoints, List<String> notes)
+    private synchronized void markReady(Map<Role, String> endpoints, List<String> notes)
             throws IOException {
         if (stopping) {
             return;
@@ -228,47 +237,47 @@ public final class Node {
         Map<String, String> roles = new LinkedHashMap<>();
         endpoints.forEach((role, endpoint) -> roles.put(role.word(), endpoint));
         state = state.with(NodeState.Phase.READY, roles);
-        tell(state);
+        writeState(state);
         SettingsEditor.confirm(home);
         ConsoleUrlFile.publish(endpoints.getOrDefault(Role.CONSOLE, ""));
-        notes.forEach(this::say);
-        say(ReadyLine.of(state.node(), endpoints));
+        notes.forEach(this::announce);
+        announce(ReadyLine.of(state.node(), endpoints));
     }
 
-    private void say(String line) {
+    private void announce(String line) {
         LOG.info("{}", line);
         out.println(line);
         out.flush();
     }
 
     /**
-     * For bundles. Returns at once, since whoever asks for it is stopped, too; what hangs is left
-     * behind with this program.
+     * Restarts the node asynchronously, because the calling bundle is stopped too. Threads that
+     * hang during shutdown end when the process image is replaced.
      */
     private void restart() {
         if (!stopping) {
             stopping = true;
-            Thread.ofPlatform().name("restart").start(this::beginAnew);
+            Thread.ofPlatform().name("restart").start(this::stopAndExec);
         }
     }
 
-    private void beginAnew() {
+    private void stopAndExec() {
         int unused = stop();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException signalHasCome) {
+        } catch (IllegalStateException shutdownInProgress) {
             return;
         }
-        // The lock stays as the process does, so that nobody takes the node for stopped.
-        tell(state.with(NodeState.Phase.STARTING, Map.of()));
-        IOException failure = ProcessImage.replaceBy(command, NodeLock.file(home));
+        // The process keeps its lock across the exec, so the node never appears to be stopped.
+        writeState(state.with(NodeState.Phase.STARTING, Map.of()));
+        IOException failure = ProcessImage.exec(command, NodeLock.file(home));
         System.err.println("waystation: failed to restart: " + failure.getMessage());
         Runtime.getRuntime().halt(ExitCode.FAILED);
     }
 
     /**
-     * A signal has come, or the node is to begin anew: another thread ends this program, and what
-     * this one found on the way means nothing.
+     * Blocks forever if a shutdown or restart is in progress. Another thread then ends the JVM, and
+     * errors seen by this thread are only side effects.
      */
     private void waitIfStopping() {
         while (stopping) {
@@ -279,14 +288,18 @@ public final class Node {
     private void stopOnSignal() {
         stopping = true;
         int code = stop();
-        // Otherwise the JVM's own exit code would be 143, which scripts would take for a failure.
+        // Halt explicitly, because the JVM would otherwise exit with 143, which scripts treat as a
+        // failure.
         Runtime.getRuntime().halt(code);
     }
 
-    /** For {@code status} and {@code stop}. A disk without room keeps no node from its work. */
-    private void tell(NodeState now) {
+    /**
+     * Writes the state file for {@code status} and {@code stop}. Errors are only logged, so that a
+     * full disk does not stop the node.
+     */
+    private void writeState(NodeState newState) {
         try {
-            now.write(home);
+            newState.write(home);
         } catch (IOException e) {
             LOG.warn("{} cannot be written: {}", NodeState.file(home), e.toString());
         }
@@ -300,13 +313,13 @@ public final class Node {
         try {
             Logging.beginShutdown();
             LOG.info("Stopping");
-            tell(state.with(NodeState.Phase.STOPPING, state.roles()));
-            Container made = container;
-            if (made != null && !made.stop(STOP_LIMIT)) {
+            writeState(state.with(NodeState.Phase.STOPPING, state.roles()));
+            Container current = container;
+            if (current != null && !current.stop(STOP_TIMEOUT)) {
                 LOG.error(
                         "Shutdown timed out after {} s, exiting: {}",
-                        STOP_LIMIT.toSeconds(),
-                        made.hanging());
+                        STOP_TIMEOUT.toSeconds(),
+                        current.describeStoppingBundles());
                 exitCode = ExitCode.FAILED;
             }
             NodeState.delete(home);

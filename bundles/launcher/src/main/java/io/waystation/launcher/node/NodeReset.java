@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Makes a stopped node forget its cluster, without deleting data. Its replicas move to the
+ * Detaches a stopped node from its cluster without deleting data. Its replicas move to the
  * quarantine, and the rest of its state to {@code data/reset-N}. An interrupted reset can be
  * repeated. Not thread-safe; the caller holds the node's lock.
  */
@@ -35,35 +35,38 @@ public record NodeReset(Home home) {
     private static final Pattern QUARANTINED =
             Pattern.compile(".*\\.(removed|left|damaged|rebuilt|reseeded)(-[0-9]+)?");
 
-    /** One rename. */
+    /** A rename of a file or directory. */
     public record Move(Path source, Path target) {}
 
-    /** Returns the renames, in order. The cluster id is last, so that it guards the others. */
+    /**
+     * Returns the renames in order. The file with the cluster id moves last, so that a partly reset
+     * node cannot join another cluster.
+     */
     public List<Move> plan() {
-        Path aside = unused(home.data(), "reset-");
+        Path archive = firstUnusedPath(home.data(), "reset-");
         List<Move> moves = new ArrayList<>();
         for (Path entry : Folders.list(home.groups())) {
             String name = String.valueOf(entry.getFileName());
             if (!name.contains(".")) {
-                moves.add(new Move(entry, unused(home.groups(), name + ".removed-")));
+                moves.add(new Move(entry, firstUnusedPath(home.groups(), name + ".removed-")));
             } else if (!QUARANTINED.matcher(name).matches()) {
-                moves.add(new Move(entry, aside.resolve("groups").resolve(name)));
+                moves.add(new Move(entry, archive.resolve("groups").resolve(name)));
             }
         }
         for (Path entry : Folders.list(home.data())) {
             String name = String.valueOf(entry.getFileName());
             if (!UNAFFECTED.matcher(name).matches()) {
-                moves.add(new Move(entry, aside.resolve(name)));
+                moves.add(new Move(entry, archive.resolve(name)));
             }
         }
         if (Files.exists(home.data().resolve(CLUSTER_STATE))) {
-            moves.add(new Move(home.data().resolve(CLUSTER_STATE), aside.resolve(CLUSTER_STATE)));
+            moves.add(new Move(home.data().resolve(CLUSTER_STATE), archive.resolve(CLUSTER_STATE)));
         }
         return moves;
     }
 
     /**
-     * Carries out the reset.
+     * Performs the reset.
      *
      * @param node the node's name, for the audit log
      * @param isNewCluster whether the node may create a cluster, instead of waiting for one
@@ -88,7 +91,7 @@ public record NodeReset(Home home) {
                 StandardOpenOption.APPEND);
     }
 
-    private static Path unused(Path directory, String prefix) {
+    private static Path firstUnusedPath(Path directory, String prefix) {
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> directory.resolve(prefix + number))
                 .filter(path -> !Files.exists(path))

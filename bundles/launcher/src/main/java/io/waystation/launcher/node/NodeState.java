@@ -15,15 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a running node tells {@code status} and {@code stop}: a small file in its data folder, there
- * from start to clean stop. Whether the node runs is decided by {@link NodeLock}, never by this
- * file.
+ * The state that a running node publishes for {@code status} and {@code stop}. It is stored in the
+ * data directory from startup until a clean shutdown. Only {@link NodeLock} determines whether the
+ * node is running.
  *
- * @param pid process id
- * @param started when the process started
- * @param version of the appliance
- * @param phase what it is doing
- * @param roles word of the role to its endpoint, in the order of the READY line; empty before READY
+ * @param pid the process id
+ * @param started the start time of the process
+ * @param version the Waystation version
+ * @param phase the lifecycle phase
+ * @param roles the endpoint of each role by role name, in the order of the READY line; empty before
+ *     READY
  */
 public record NodeState(
         long pid,
@@ -40,10 +41,10 @@ public record NodeState(
     }
 
     /**
-     * The system derives start times from the wall clock, which may be corrected by as much in
-     * between.
+     * Tolerance for comparing process start times. The OS derives them from the wall clock, which
+     * may be adjusted between two readings.
      */
-    private static final Duration CLOCK_STEP = Duration.ofSeconds(2);
+    private static final Duration START_TIME_TOLERANCE = Duration.ofSeconds(2);
 
     private static final String ROLE_PREFIX = "role.";
 
@@ -55,7 +56,7 @@ public record NodeState(
         return new NodeState(pid, started, version, node, next, endpoints);
     }
 
-    /** Replaces the file in one step, so that a reader never sees half of it. */
+    /** Replaces the state file atomically. */
     public void write(Home home) throws IOException {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("pid", Long.toString(pid));
@@ -73,7 +74,7 @@ public record NodeState(
         Files.deleteIfExists(file(home));
     }
 
-    /** Empty when there is no file, or none that a node of this version has written. */
+    /** Reads the state file. Returns empty if it is missing or cannot be parsed. */
     public static Optional<NodeState> read(Home home) throws IOException {
         if (!Files.exists(file(home))) {
             return Optional.empty();
@@ -101,7 +102,9 @@ public record NodeState(
         }
     }
 
-    /** The process that wrote this, if it still is the one with that id. */
+    /**
+     * Returns the process that wrote this state, or empty if it has exited or its pid was reused.
+     */
     public Optional<ProcessHandle> process() {
         return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).filter(this::isSameProcess);
     }
@@ -109,11 +112,19 @@ public record NodeState(
     private boolean isSameProcess(ProcessHandle process) {
         return process.info()
                 .startInstant()
-                .map(start -> Duration.between(start, started).abs().compareTo(CLOCK_STEP) <= 0)
+                .map(
+                        start ->
+                                Duration.between(start, started)
+                                                .abs()
+                                                .compareTo(START_TIME_TOLERANCE)
+                                        <= 0)
                 .orElse(true);
     }
 
-    /** When this process started, as {@link #process()} will compare it. */
+    /**
+     * Returns the start time of this process, from the same source that {@link #process()} compares
+     * it with.
+     */
     public static Instant startOfThisProcess() {
         return ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
     }

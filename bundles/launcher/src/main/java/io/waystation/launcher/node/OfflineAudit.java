@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
-/** Audits a command on a stopped node, whose lock the caller holds. */
+/**
+ * Writes audit records for commands that run on a stopped node. The caller must hold the node's
+ * lock.
+ */
 final class OfflineAudit {
     /** The file in the data directory that the node moves to its audit log after the next start. */
     static final String SPOOL = "client-audit.jsonl";

@@ -21,44 +21,46 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A restore that was asked for while the node ran: it takes a closed store, so it is carried out by
- * the next start, again if that is cut short. {@code data/restore} says by {@code folder = …} where
- * the backup is. Afterwards it is {@code data/restore.done}, with {@code failure = …} when the data
- * is still as it was.
+ * Executes a restore that was requested while the node was running. A restore requires closed
+ * stores, so it runs at the next start and is repeated if it is interrupted.
+ *
+ * <p>The file {@code data/restore} names the backup in a {@code folder = …} line. Afterwards it is
+ * renamed to {@code data/restore.done}, with a {@code failure = …} line if the restore failed and
+ * left the data unchanged.
  */
 final class PendingRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingRestore.class);
-    private static final String FOLDER = "folder";
+    private static final String DIRECTORY_KEY = "folder";
 
     private PendingRestore() {}
 
     static void carryOut(Home home, Settings settings) throws IOException {
         new ClusterRestore(home).requireComplete();
         ClusterRecovery.requireComplete(home);
-        Path order = home.data().resolve("restore");
-        if (!Files.exists(order)) {
+        Path request = home.data().resolve("restore");
+        if (!Files.exists(request)) {
             return;
         }
-        List<String> outcome = new ArrayList<>(Files.readAllLines(order));
+        List<String> outcome = new ArrayList<>(Files.readAllLines(request));
         try {
-            for (SettingsFile.Entry entry : SettingsFile.read(order).entries()) {
-                if (entry.key().equals(FOLDER)) {
+            for (SettingsFile.Entry entry : SettingsFile.read(request).entries()) {
+                if (entry.key().equals(DIRECTORY_KEY)) {
                     restore(new Restore(home, settings), Path.of(entry.value()));
                 }
             }
         } catch (StartException e) {
             LOG.error("Restore failed; the data is unchanged: {}", e.getMessage());
-            String why = String.valueOf(e.getMessage());
-            outcome.add("failure = " + String.join(" ", why.lines().toList()));
+            String reason = String.valueOf(e.getMessage());
+            outcome.add("failure = " + String.join(" ", reason.lines().toList()));
         }
-        DurableFiles.replace(order, String.join("\n", outcome) + "\n");
-        DurableFiles.move(order, order.resolveSibling("restore.done"));
+        DurableFiles.replace(request, String.join("\n", outcome) + "\n");
+        DurableFiles.move(request, request.resolveSibling("restore.done"));
     }
 
-    private static void restore(Restore restore, Path folder) {
-        List<Backup> backups = restore.select(StoredBackups.read(folder));
-        LOG.info("Restoring from {}", folder);
+    private static void restore(Restore restore, Path directory) {
+        List<Backup> backups = restore.select(StoredBackups.read(directory));
+        LOG.info("Restoring from {}", directory);
         boolean unused =
                 StoredBackups.reportingErrors(
                         () -> {

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tries, before anything is started, whether the roles' ports are free: that gives the one clear
- * sentence which a bind deep inside a component would bury. The role itself still has to say so
- * when the port is taken a moment later.
+ * Checks that the roles' ports are free before the roles start. This gives a clear error message,
+ * which a bind failure inside a component would not. Each role must still report a port that is
+ * taken after the check.
  */
 final class Ports {
 
-    private static final Map<Role, String> OF_ROLE =
+    private static final Map<Role, String> PORT_KEYS =
             Map.of(
                     Role.NAMESERVER,
                     "nameserver.port",
@@ -32,23 +32,25 @@ final class Ports {
 
     static void check(Settings settings, Set<Role> roles) {
         for (Role role : roles) {
-            String key = OF_ROLE.get(role);
+            String key = PORT_KEYS.get(role);
             if (key != null && settings.port(key) != 0) {
                 tryOpen(settings, key, addressKey(settings, role));
             }
         }
     }
 
-    /** The setting that says on which address the role's port is opened. */
+    /** Returns the key of the setting that holds the role's bind address. */
     private static String addressKey(Settings settings, Role role) {
-        boolean isOwn = role == Role.CONSOLE && !settings.text("console.address").isEmpty();
-        return isOwn ? "console.address" : "bind.address";
+        boolean hasConsoleAddress =
+                role == Role.CONSOLE && !settings.text("console.address").isEmpty();
+        return hasConsoleAddress ? "console.address" : "bind.address";
     }
 
     private static void tryOpen(Settings settings, String key, String addressKey) {
         String bind = settings.text(addressKey);
         try (ServerSocket socket = new ServerSocket()) {
-            // As servers do: connections of an earlier run that are still closing do not count.
+            // Set SO_REUSEADDR as the servers do, so that lingering connections of an earlier run
+            // do not block the bind.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByName(bind), settings.port(key)));
         } catch (UnknownHostException e) {

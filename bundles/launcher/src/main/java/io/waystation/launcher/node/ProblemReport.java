@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Lets a bundle that does not use the framework's API put one problem into the {@link HealthFile}.
- * An empty text withdraws it. Thread-safe.
+ * Lets a bundle report one problem to the {@link HealthFile} without using the OSGi API. An empty
+ * string clears the problem. Thread-safe.
  */
 final class ProblemReport implements Consumer<String> {
     private final BundleContext context;

@@ -15,36 +15,37 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Puts another program in the place of this process ({@code execv}, Linux). Whoever has started the
- * process, be it a terminal, a service manager or {@code local-cluster}, notices nothing: its id,
- * parent, output and control group stay.
+ * Replaces the program of this process using {@code execv} on Linux. The process id, parent, output
+ * and control group are preserved, so a terminal, service manager or {@code local-cluster} does not
+ * see an exit.
  */
 final class ProcessImage {
 
     private static final Path OPEN_FILES = Path.of("/proc/self/fd");
-    private static final int STANDARD_MAX = 2;
+    private static final int STANDARD_FD_MAX = 2;
     private static final int F_SETFD = 2;
     private static final int FD_CLOEXEC = 1;
 
     private ProcessImage() {}
 
     /**
-     * Comes back only to say why it did not work.
+     * Executes the command in place of this JVM. Returns only on failure, with the cause.
      *
-     * @param locked a file that stays open, and so locked; all others are closed, but standard
-     *     input and output
+     * @param locked a file that stays open and therefore locked; all other files except the
+     *     standard streams are closed
      */
-    static IOException replaceBy(List<String> command, Path locked) {
+    static IOException exec(List<String> command, Path locked) {
         try (Arena memory = Arena.ofConfined()) {
-            closeAtTheEnd(locked.toRealPath());
-            // Memory comes as zeros: the list ends with one.
-            MemorySegment words = memory.allocate(ADDRESS, command.size() + 1L);
+            setCloseOnExec(locked.toRealPath());
+            // Allocated memory is zeroed, so the extra slot is the null pointer that terminates
+            // argv.
+            MemorySegment argv = memory.allocate(ADDRESS, command.size() + 1L);
             for (int i = 0; i < command.size(); i++) {
-                words.setAtIndex(ADDRESS, i, memory.allocateFrom(command.get(i)));
+                argv.setAtIndex(ADDRESS, i, memory.allocateFrom(command.get(i)));
             }
             MethodHandle execv =
                     CLibrary.function("execv", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
-            int unused = (int) execv.invokeExact(words.get(ADDRESS, 0), words);
+            int unused = (int) execv.invokeExact(argv.get(ADDRESS, 0), argv);
             return new IOException(command.getFirst() + " cannot be executed");
         } catch (IOException e) {
             return e;
@@ -53,8 +54,11 @@ final class ProcessImage {
         }
     }
 
-    /** Otherwise the next program would find its own ports taken. */
-    private static void closeAtTheEnd(Path locked) throws Throwable {
+    /**
+     * Marks open files and sockets close-on-exec, because the new JVM would otherwise find its
+     * ports in use.
+     */
+    private static void setCloseOnExec(Path locked) throws Throwable {
         MethodHandle fcntl =
                 CLibrary.function(
                         "fcntl",
@@ -62,18 +66,18 @@ final class ProcessImage {
                         Linker.Option.firstVariadicArg(2));
         try (Stream<Path> files = Files.list(OPEN_FILES)) {
             for (Path file : files.toList()) {
-                int number = Integer.parseInt(file.getFileName().toString());
-                if (number > STANDARD_MAX && !isOf(file, locked)) {
-                    int unused = (int) fcntl.invokeExact(number, F_SETFD, FD_CLOEXEC);
+                int fd = Integer.parseInt(file.getFileName().toString());
+                if (fd > STANDARD_FD_MAX && !refersTo(file, locked)) {
+                    int unused = (int) fcntl.invokeExact(fd, F_SETFD, FD_CLOEXEC);
                 }
             }
         }
     }
 
-    private static boolean isOf(Path openFile, Path locked) {
+    private static boolean refersTo(Path openFile, Path locked) {
         try {
             return Files.readSymbolicLink(openFile).equals(locked);
-        } catch (IOException closedByNow) {
+        } catch (IOException alreadyClosed) {
             return false;
         }
     }

@@ -4,19 +4,21 @@ import io.waystation.launcher.home.Role;
 
 import java.util.Map;
 
-/** The one line on standard output that scripts wait for. */
+/** Formats the READY line, which a node prints to standard output and scripts wait for. */
 public final class ReadyLine {
 
-    public static final String WORD = "READY ";
+    public static final String PREFIX = "READY ";
 
     private ReadyLine() {}
 
     /**
-     * @param endpoints of the roles that run, in the order of {@link Role}; absent roles are absent
-     *     from the line
+     * Returns the READY line of a node.
+     *
+     * @param endpoints the endpoints of the running roles, which are printed in the order of {@link
+     *     Role}
      */
     public static String of(String nodeId, Map<Role, String> endpoints) {
-        StringBuilder line = new StringBuilder(WORD).append("node=").append(nodeId);
+        StringBuilder line = new StringBuilder(PREFIX).append("node=").append(nodeId);
         for (Role role : Role.values()) {
             String endpoint = endpoints.get(role);
             if (endpoint != null) {

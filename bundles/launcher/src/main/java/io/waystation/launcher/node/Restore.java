@@ -25,7 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Makes backups the data of a node that does not run. A refusal is a {@link StartException}.
+ * Restores backups into the data directory of a stopped node. A rejected restore throws {@link
+ * StartException}.
  *
  * @param unlisted the groups to restore that {@code broker.groups} does not name
  */
@@ -33,8 +34,8 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     private static final String MEMBERS = ".members";
 
     /**
-     * As after a site failover: more than the lost cluster is assumed to have written since the
-     * backup.
+     * The default offset gap in a cluster, as after a site failover. It is assumed to exceed the
+     * number of messages written since the backup.
      */
     private static final long CLUSTER_OFFSET_GAP = 1L << 44;
 
@@ -48,11 +49,11 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Returns a restore that includes the groups that were created at run time. Each keeps its
-     * nodes if the cluster has them all, and otherwise gets those of the first configured group.
-     * All nodes reach the same result.
+     * Returns a restore that includes the groups that were created at run time. Each group keeps
+     * its members if the cluster has them all, and otherwise gets those of the first configured
+     * group. All nodes compute the same result.
      *
-     * @param configuration of the backup; may be empty
+     * @param configuration the backup's configuration document; may be empty
      */
     public Restore including(List<Backup> backups, Map<String, String> configuration) {
         String[] listed = (String[]) settings.value("broker.groups");
@@ -156,7 +157,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         return groups.isEmpty() ? Map.of(settings.text("broker.group"), true) : groups;
     }
 
-    /** Names with a dot belong to other files, such as a removed replica. */
+    /**
+     * Returns the names of the groups on disk. Names with a dot are skipped, because they belong to
+     * other data, such as a removed replica.
+     */
     private List<String> storedGroups() {
         return Folders.list(home.groups()).stream()
                 .filter(Files::isDirectory)
@@ -174,7 +178,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         return home.groups().resolve(group(backup));
     }
 
-    /** Returns what a restore would delete. */
+    /** Returns the paths that a restore would delete. */
     public List<Path> replaced(List<Backup> backups) {
         return isClustered()
                 ? new ClusterRestore(home).replaced()
@@ -184,7 +188,9 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                         .toList();
     }
 
-    /** Returns the part of a backup's configuration document that this node's cluster can hold. */
+    /**
+     * Returns the entries of a backup's configuration document that apply to this node's cluster.
+     */
     public Map<String, String> applicable(Map<String, String> configuration) {
         Set<String> groups = configuredGroups().keySet();
         Map<String, String> kept = new TreeMap<>(configuration);
@@ -198,9 +204,9 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Copies the backups, and then deletes what they replace.
+     * Copies the backups, and then deletes the data that they replace.
      *
-     * @param saved imported at the next start; null leaves users and settings alone
+     * @param saved the users and settings to import at the next start; null keeps the current ones
      */
     public void run(List<RestorePoint> points, long offsetGap, @Nullable BackupSettings saved)
             throws IOException {
@@ -224,7 +230,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         stage(saved);
     }
 
-    /** Without the marker, the node would take restored data for that of an unfinalized upgrade. */
+    /**
+     * Marks the node as new. Without the marker, it would treat restored data as the data of an
+     * unfinalized upgrade.
+     */
     private void markNew() throws IOException {
         DurableFiles.replace(home.data().resolve("new-node"), "");
     }

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** Reads backups without a running node; a damaged one is a {@link StartException}. Stateless. */
+/**
+ * Reads backups without a running node. A damaged backup causes a {@link StartException}.
+ * Stateless.
+ */
 public final class StoredBackups {
 
     private StoredBackups() {}
@@ -31,7 +34,7 @@ public final class StoredBackups {
                         });
     }
 
-    /** Returns what the backup in a directory may lack, for the operator. */
+    /** Returns warnings about data that may be missing from the backup in a directory. */
     public static List<String> warnings(Path directory) {
         return reportingErrors(() -> BackupSet.in(directory))
                 .map(BackupSet::warnings)
@@ -51,13 +54,16 @@ public final class StoredBackups {
         return reportingErrors(backup::verify);
     }
 
-    /** Reads or writes backups. */
+    /** An operation that reads or writes backups. */
     @FunctionalInterface
     public interface Work<T> {
         T get() throws IOException;
     }
 
-    /** Turns the failures of some work into messages for the operator. */
+    /**
+     * Runs an operation, and converts its failures to a {@link StartException} with a message for
+     * the operator.
+     */
     public static <T> T reportingErrors(Work<T> work) {
         try {
             return work.get();

@@ -18,12 +18,15 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * An OSGi logger over an slf4j one. A proxy, because that interface is one method name for each
- * level with five signatures each: what a call means follows from its name and its arguments.
+ * Adapts an SLF4J logger to the OSGi logger interface. It is a dynamic proxy because the interface
+ * has five overloads per level, which can all be dispatched by method name and arguments.
  */
 final class BridgedLogger implements InvocationHandler {
 
-    /** What Declarative Services logs when a component, or one that it needs, fails to start. */
+    /**
+     * Matches the messages that Declarative Services logs when a component or one of its
+     * dependencies fails to start.
+     */
     private static final Pattern ACTIVATION_FAILURE =
             Pattern.compile(
                     "Error during instantiation|The activate method has thrown|Could not get"
@@ -50,7 +53,7 @@ final class BridgedLogger implements InvocationHandler {
             Object proxy, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         String name = method.getName();
         if (method.getDeclaringClass() == Object.class) {
-            return ofObject(proxy, name, arguments);
+            return invokeObjectMethod(proxy, name, arguments);
         }
         if (name.equals("getName")) {
             return target.getName();
@@ -82,7 +85,8 @@ final class BridgedLogger implements InvocationHandler {
                         : Arrays.copyOfRange(arguments, 1, arguments.length);
         LoggingEventBuilder event = first;
         for (Object value : values) {
-            // By the OSGi log service's rule these are not parameters of the text.
+            // The OSGi Log Service does not treat throwables and service references as format
+            // arguments.
             if (value instanceof Throwable throwable) {
                 event = event.setCause(throwable);
             } else if (!(value instanceof ServiceReference)) {
@@ -101,7 +105,7 @@ final class BridgedLogger implements InvocationHandler {
         }
     }
 
-    private @Nullable Object ofObject(
+    private @Nullable Object invokeObjectMethod(
             Object proxy, String name, @Nullable Object @Nullable [] arguments) {
         return switch (name) {
             case "equals" -> arguments != null && proxy == arguments[0];

@@ -12,29 +12,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the jars of {@code bundles/<level>-<word>/} in the order in which they are installed. */
+/** Lists the jars in {@code bundles/<level>-<name>/} in installation order. */
 final class BundleFiles {
 
-    private static final Pattern FOLDER = Pattern.compile("(\\d{1,3})-[a-z-]+");
+    private static final Pattern DIRECTORY_NAME = Pattern.compile("(\\d{1,3})-[a-z-]+");
 
-    /** A jar and the start level that its folder's name says. */
+    /** A jar and the start level from its directory's name. */
     record BundleFile(Path jar, int level) {}
 
     private BundleFiles() {}
 
     static List<BundleFile> find(Path bundles) {
         List<BundleFile> found = new ArrayList<>();
-        try (Stream<Path> folders = Files.list(bundles)) {
-            for (Path folder : folders.filter(Files::isDirectory).toList()) {
-                Matcher name = FOLDER.matcher(folder.getFileName().toString());
+        try (Stream<Path> directories = Files.list(bundles)) {
+            for (Path directory : directories.filter(Files::isDirectory).toList()) {
+                Matcher name = DIRECTORY_NAME.matcher(directory.getFileName().toString());
                 if (!name.matches()) {
                     throw new StartException(
-                            folder
+                            directory
                                     + ": a bundle directory must be named <start level>-<word>, for"
                                     + " example 30-waystation");
                 }
                 int level = Integer.parseInt(name.group(1));
-                try (Stream<Path> jars = Files.list(folder)) {
+                try (Stream<Path> jars = Files.list(directory)) {
                     jars.filter(jar -> jar.toString().endsWith(".jar"))
                             .forEach(jar -> found.add(new BundleFile(jar, level)));
                 }

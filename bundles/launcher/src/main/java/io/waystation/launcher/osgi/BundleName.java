@@ -10,12 +10,12 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 
 /**
- * What a jar is called as a bundle.
+ * The symbolic name in a jar's manifest.
  *
- * @param symbolicName empty when it is none
- * @param obstacle why it is none; null when it is one
+ * @param symbolicName the name; empty if the jar is not a bundle
+ * @param error the reason why the jar is not a bundle; null if it is one
  */
-record BundleName(String symbolicName, @Nullable String obstacle) {
+record BundleName(String symbolicName, @Nullable String error) {
 
     static BundleName of(Path file) {
         try (JarFile jar = new JarFile(file.toFile())) {

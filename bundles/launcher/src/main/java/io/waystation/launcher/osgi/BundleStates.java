@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Names what hangs in a framework: the bundles in a state of transition and where the threads that
- * move them stand.
+ * Describes a hanging start or shutdown: the bundles in transition, and the stack traces of the
+ * threads that start or stop them.
  */
 final class BundleStates {
 
@@ -39,16 +39,16 @@ final class BundleStates {
 
     private static String stacks() {
         return Thread.getAllStackTraces().entrySet().stream()
-                .filter(entry -> movesBundles(entry.getValue()))
+                .filter(entry -> isStartingOrStoppingBundle(entry.getValue()))
                 .map(BundleStates::stack)
                 .collect(Collectors.joining());
     }
 
     /**
-     * A thread that is inside an activator or a component has the framework or SCR further down its
-     * stack.
+     * Returns whether a thread is starting or stopping a bundle. A thread inside an activator or
+     * component has the framework's frames further down its stack.
      */
-    private static boolean movesBundles(StackTraceElement[] stack) {
+    private static boolean isStartingOrStoppingBundle(StackTraceElement[] stack) {
         return Arrays.stream(stack)
                 .anyMatch(
                         frame ->

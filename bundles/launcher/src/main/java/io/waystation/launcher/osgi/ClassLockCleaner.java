@@ -46,7 +46,8 @@ public final class ClassLockCleaner implements SynchronousBundleListener {
         try {
             Map<?, ?> locks = locks(loader);
             for (Object className : locks.keySet().toArray()) {
-                // Waits for a definition in progress; the lock of a defined class guards nothing.
+                // loadClass waits for a definition in progress. Once the class is defined, its lock
+                // is safe to remove.
                 loader.loadClass((String) className);
                 locks.remove(className);
             }

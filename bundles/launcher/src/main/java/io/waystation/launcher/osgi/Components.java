@@ -17,21 +17,23 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
-/** What Declarative Services knows about components that do not run. */
+/** Queries Declarative Services for failed and unsatisfied components. */
 public final class Components {
 
     private static final String CAUSED_BY = "Caused by: ";
     private static final String DEPENDENCY_FAILED = "Unable to get service for reference";
 
     private final BundleContext context;
-    private final LongPredicate ours;
+    private final LongPredicate isBuiltIn;
 
     /**
-     * @param ours whether a bundle, by id, belongs to the installation
+     * Creates a view of the installation's components.
+     *
+     * @param isBuiltIn tests whether a bundle id belongs to the installation
      */
-    public Components(BundleContext context, LongPredicate ours) {
+    public Components(BundleContext context, LongPredicate isBuiltIn) {
         this.context = context;
-        this.ours = ours;
+        this.isBuiltIn = isBuiltIn;
     }
 
     /**
@@ -57,7 +59,10 @@ public final class Components {
         }
     }
 
-    /** Components of the installation that wait for something, each with for what. */
+    /**
+     * Returns the installation's unsatisfied components, each with its missing references or
+     * configuration.
+     */
     List<String> waiting() {
         List<String> waiting = new ArrayList<>();
         visit(
@@ -91,7 +96,7 @@ public final class Components {
         }
         ServiceComponentRuntime runtime = context.getService(reference);
         for (ComponentDescriptionDTO description : runtime.getComponentDescriptionDTOs()) {
-            if (ours.test(description.bundle.id)) {
+            if (isBuiltIn.test(description.bundle.id)) {
                 for (ComponentConfigurationDTO configuration :
                         runtime.getComponentConfigurationDTOs(description)) {
                     visitor.visit(description, configuration);
@@ -111,8 +116,8 @@ public final class Components {
     }
 
     /**
-     * SCR gives a printed stack trace: the last cause is the one that the component's author wrote
-     * for people.
+     * Extracts the root cause from a stack trace that SCR provides as text. The root cause has the
+     * message that the component wrote for the operator.
      */
     static String reason(String stackTrace) {
         String last =

@@ -39,12 +39,12 @@ import java.util.stream.Stream;
  */
 public final class Container {
 
-    /** Manifest header by which a bundle says which role it brings. */
+    /** The manifest header that declares the roles which a bundle provides. */
     static final String ROLE_HEADER = "Waystation-Role";
 
     private static final String PLUGIN_WATCHER = "org.apache.felix.fileinstall";
 
-    /** Prefix of a bundle's location: Felix reads the jar where it lies instead of copying it. */
+    /** The bundle location prefix that makes Felix read a jar in place instead of copying it. */
     private static final String REFERENCE = "reference:file:";
 
     private final Framework framework;
@@ -58,8 +58,7 @@ public final class Container {
     }
 
     /**
-     * Makes the framework and installs every bundle; nothing of ours runs yet but the container's
-     * own level.
+     * Creates the framework and installs all bundles. Only the container's start level is started.
      */
     public static Container boot(Installation installation, Home home, Build build) {
         deleteTree(home.container());
@@ -80,7 +79,7 @@ public final class Container {
             for (BundleFiles.BundleFile file : BundleFiles.find(installation.bundles())) {
                 container.install(file);
             }
-            container.replacements.begin(
+            container.replacements.initialize(
                     container.installed, List.of(installation.plugins(), home.plugins()));
             container.framework.start();
         } catch (BundleException e) {
@@ -110,7 +109,10 @@ public final class Container {
         }
     }
 
-    /** Felix decodes what follows the protocol as a form field, in which a '+' is a blank. */
+    /**
+     * Returns the jar's path with '+' escaped, because Felix URL-decodes the location and would
+     * turn '+' into a space.
+     */
     private static String path(Path jar) {
         return jar.toUri().getRawPath().replace("+", "%2B");
     }
@@ -119,15 +121,15 @@ public final class Container {
         return framework.getBundleContext();
     }
 
-    /** Roles that the installed bundles bring. */
+    /** Returns the roles that the installed bundles provide. */
     public Set<Role> installedRoles() {
         Set<Role> roles = EnumSet.noneOf(Role.class);
         for (Bundle bundle : installed) {
             String header = bundle.getHeaders().get(ROLE_HEADER);
             if (header != null) {
-                for (String word : SettingText.split(header)) {
+                for (String name : SettingText.split(header)) {
                     roles.add(
-                            Role.of(word)
+                            Role.of(name)
                                     .orElseThrow(
                                             () ->
                                                     new StartException(
@@ -135,10 +137,10 @@ public final class Container {
                                                                     + ": "
                                                                     + ROLE_HEADER
                                                                     + ": "
-                                                                    + word
+                                                                    + name
                                                                     + " is not one of "
                                                                     + String.join(
-                                                                            ", ", Role.words()))));
+                                                                            ", ", Role.labels()))));
                 }
             }
         }
@@ -146,20 +148,20 @@ public final class Container {
     }
 
     /**
-     * Whether a bundle belongs to the installation, so that its failure is the node's; plugins do
-     * not.
+     * Returns whether a bundle belongs to the installation and is not a plugin. The failure of such
+     * a bundle fails the node.
      */
-    public boolean isOurs(long bundleId) {
+    public boolean isBuiltIn(long bundleId) {
         return installed.stream().anyMatch(bundle -> bundle.getBundleId() == bundleId);
     }
 
     /**
-     * Raises the start level to that of the roles and waits for it.
+     * Raises the start level to that of the roles, and waits until it is reached.
      *
-     * @throws StartException when a bundle of the installation does not start, or hangs for longer
-     *     than {@code limit}
+     * @throws StartException if a bundle of the installation fails to start or does not start
+     *     within {@code timeout}
      */
-    public void startRoles(Duration limit) throws InterruptedException {
+    public void startRoles(Duration timeout) throws InterruptedException {
         CountDownLatch reached = new CountDownLatch(1);
         framework
                 .adapt(FrameworkStartLevel.class)
@@ -170,12 +172,12 @@ public final class Container {
                                 reached.countDown();
                             }
                         });
-        boolean inTime = reached.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+        boolean inTime = reached.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         errors.throwIfAny();
         if (!inTime) {
             throw new StartException(
                     "Startup timed out after "
-                            + limit.toSeconds()
+                            + timeout.toSeconds()
                             + " s: "
                             + BundleStates.describe(framework, Bundle.STARTING));
         }
@@ -183,36 +185,36 @@ public final class Container {
     }
 
     /**
-     * Goes on in the background: a plugin that hangs while it starts keeps only other plugins
-     * waiting.
+     * Starts the plugins asynchronously, so that a plugin that hangs while starting blocks only
+     * other plugins.
      */
     public void startPlugins() {
         installed.stream()
                 .filter(bundle -> PLUGIN_WATCHER.equals(bundle.getSymbolicName()))
                 .forEach(
                         bundle ->
-                                PluginDirectory.watch(
+                                PluginDirectory.register(
                                         framework.getBundleContext(), bundle, replacements));
         framework.adapt(FrameworkStartLevel.class).setStartLevel(StartLevels.PLUGIN_WATCH);
     }
 
     /**
-     * Stops everything in reverse order.
+     * Stops all bundles in reverse order.
      *
-     * @return whether all of it stopped in time; if not, what hangs is in the log
+     * @return false if the timeout elapsed first
      */
-    public boolean stop(Duration limit) throws InterruptedException {
+    public boolean stop(Duration timeout) throws InterruptedException {
         try {
             framework.stop();
-            FrameworkEvent event = framework.waitForStop(limit.toMillis());
+            FrameworkEvent event = framework.waitForStop(timeout.toMillis());
             return event.getType() != FrameworkEvent.WAIT_TIMEDOUT;
         } catch (BundleException e) {
             throw new StartException("The OSGi framework failed to stop: " + e.getMessage(), e);
         }
     }
 
-    /** What has not stopped, for the operator: bundles and the thread that stops them. */
-    public String hanging() {
+    /** Describes the bundles that are still stopping and the threads that are stopping them. */
+    public String describeStoppingBundles() {
         return BundleStates.describe(framework, Bundle.STOPPING);
     }
 
@@ -220,16 +222,16 @@ public final class Container {
         framework.waitForStop(0);
     }
 
-    private static void deleteTree(Path folder) {
-        if (!Files.exists(folder)) {
+    private static void deleteTree(Path directory) {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> tree = Files.walk(folder)) {
+        try (Stream<Path> tree = Files.walk(directory)) {
             for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
         } catch (IOException e) {
-            throw new StartException("Cannot clear " + folder + ": " + e, e);
+            throw new StartException("Cannot clear " + directory + ": " + e, e);
         }
     }
 }

@@ -5,13 +5,13 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.LoggerFactory;
 
-/** Leads the framework's own messages to our log. */
+/** Forwards Felix's own log messages to SLF4J. */
 final class FrameworkLog extends org.apache.felix.framework.Logger {
 
     private static final org.slf4j.Logger LOG = LoggerFactory.getLogger("osgi.framework");
 
     @Override
-    @SuppressWarnings("rawtypes") // as the method is declared
+    @SuppressWarnings("rawtypes") // The overridden method declares a raw type.
     protected void doLog(
             @Nullable Bundle bundle,
             @Nullable ServiceReference reference,

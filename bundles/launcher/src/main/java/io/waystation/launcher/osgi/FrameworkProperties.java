@@ -15,11 +15,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** How the framework, the configuration service and the plugin watcher are set up. */
+/**
+ * Builds the properties that configure the OSGi framework, ConfigurationAdmin and the plugin
+ * watcher.
+ */
 final class FrameworkProperties {
 
     /**
-     * A new jar is taken when two looks at the folder find it unchanged, so within two of these.
+     * The plugin watcher's poll interval. A new jar is installed once two polls find it unchanged,
+     * so within two intervals.
      */
     private static final int PLUGIN_POLL_MS = 1_000;
 
@@ -29,14 +33,14 @@ final class FrameworkProperties {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put(Constants.FRAMEWORK_STORAGE, home.container().toString());
         properties.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, systemPackages(build));
-        // LMDB's binding and Hazelcast (jdk.net) reach these without importing them.
+        // LMDB's binding and Hazelcast (jdk.net) use these packages without importing them.
         properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.misc,sun.nio.ch,jdk.net");
         properties.put(
                 Constants.FRAMEWORK_BEGINNING_STARTLEVEL, Integer.toString(StartLevels.CONTAINER));
         properties.put("felix.log.logger", new FrameworkLog());
         properties.put("felix.log.level", "2");
         properties.put("felix.systembundle.activators", List.<BundleActivator>of(new LogBridge()));
-        // Our stop is ordered by the node: Felix must not add a shutdown hook of its own.
+        // The node controls the shutdown order, so Felix must not register its own shutdown hook.
         properties.put("felix.shutdown.hook", "false");
         properties.put("felix.cm.pm", "memory");
         pluginWatch(properties, installation, home);
@@ -45,10 +49,11 @@ final class FrameworkProperties {
 
     private static void pluginWatch(
             Map<String, Object> properties, Installation installation, Home home) {
-        Set<Path> folders = new LinkedHashSet<>(List.of(installation.plugins(), home.plugins()));
+        Set<Path> directories =
+                new LinkedHashSet<>(List.of(installation.plugins(), home.plugins()));
         properties.put(
                 "felix.fileinstall.dir",
-                folders.stream().map(Path::toString).collect(Collectors.joining(",")));
+                directories.stream().map(Path::toString).collect(Collectors.joining(",")));
         properties.put("felix.fileinstall.filter", ".*\\.jar");
         properties.put("felix.fileinstall.poll", Integer.toString(PLUGIN_POLL_MS));
         properties.put("felix.fileinstall.noInitialDelay", "true");
@@ -59,7 +64,10 @@ final class FrameworkProperties {
         properties.put("felix.fileinstall.tmpdir", home.container().resolve("plugins").toString());
     }
 
-    /** What bundles get from the class path: one copy, whoever asks. */
+    /**
+     * Returns the class path packages that are exported to bundles, so that all bundles share one
+     * copy.
+     */
     private static String systemPackages(Build build) {
         String slf4j = ";version=\"" + build.slf4jVersion() + "\"";
         return String.join(

@@ -17,8 +17,9 @@ import org.slf4j.event.Level;
 import java.util.Map;
 
 /**
- * The OSGi log service, for SCR, the configuration service and the plugin watcher: what they say
- * goes to our log, under the name of the bundle that says it. Bundles of ours use slf4j.
+ * Implements the OSGi Log Service for SCR, ConfigurationAdmin and the plugin watcher. It forwards
+ * their messages to SLF4J under the name of the calling bundle. Waystation's bundles use SLF4J
+ * directly.
  */
 final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
 
@@ -30,7 +31,7 @@ final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
 
     @Override
     public void stop(BundleContext context) {
-        // The framework takes the service back.
+        // The framework unregisters the service automatically.
     }
 
     @Override
@@ -41,10 +42,10 @@ final class LogBridge implements BundleActivator, ServiceFactory<LogService> {
     @Override
     public void ungetService(
             Bundle bundle, ServiceRegistration<LogService> registration, LogService service) {
-        // Holds nothing.
+        // The service holds no resources to release.
     }
 
-    /** The log service as one bundle sees it. */
+    /** The log service instance of one bundle. */
     private record BundleLog(Bundle owner, Bundle framework) implements LogService {
 
         @Override

@@ -16,12 +16,12 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 
 /**
- * Takes the jars in {@code plugins/} that are no plugins: those that take the place of a part of
- * the node, and those that the plugin watcher would pass over without a word, which are named. To
- * the watcher this is one more installer of artifacts.
+ * A File Install artifact installer for the jars in {@code plugins/} that are not plugins. It
+ * passes replacements of built-in bundles to {@link Replacements}, and logs invalid jars, which the
+ * watcher would skip silently.
  *
- * <p>A proxy, because the watcher's interface is in its bundle and not on our class path. For the
- * watcher's thread.
+ * <p>It is a dynamic proxy because the installer interface is in the watcher's bundle and not on
+ * the launcher's class path. Only the watcher's thread calls it.
  */
 final class PluginDirectory implements InvocationHandler {
 
@@ -34,8 +34,8 @@ final class PluginDirectory implements InvocationHandler {
         this.replacements = replacements;
     }
 
-    /** Makes the watcher leave those jars to this. */
-    static void watch(BundleContext context, Bundle watcher, Replacements replacements) {
+    /** Registers this installer with the plugin watcher. */
+    static void register(BundleContext context, Bundle watcher, Replacements replacements) {
         try {
             Class<?> installer = watcher.loadClass(INSTALLER);
             Object proxy =
@@ -57,13 +57,13 @@ final class PluginDirectory implements InvocationHandler {
             case "canHandle" -> first instanceof File file && !isPlugin(file);
             case "install", "update" -> {
                 if (first instanceof File file) {
-                    take(file);
+                    install(file);
                 }
                 yield null;
             }
             case "uninstall" -> {
                 if (first instanceof File file) {
-                    replacements.end(file.toPath());
+                    replacements.remove(file.toPath());
                 }
                 yield null;
             }
@@ -76,15 +76,15 @@ final class PluginDirectory implements InvocationHandler {
 
     private boolean isPlugin(File file) {
         BundleName name = BundleName.of(file.toPath());
-        return name.obstacle() == null && !replacements.concern(name.symbolicName());
+        return name.error() == null && !replacements.isBuiltIn(name.symbolicName());
     }
 
-    private void take(File file) {
+    private void install(File file) {
         BundleName name = BundleName.of(file.toPath());
-        if (name.obstacle() != null) {
-            LOG.error("{} is not a plugin and is ignored: {}", file, name.obstacle());
+        if (name.error() != null) {
+            LOG.error("{} is not a plugin and is ignored: {}", file, name.error());
         } else {
-            replacements.take(name.symbolicName(), file.toPath());
+            replacements.apply(name.symbolicName(), file.toPath());
         }
     }
 }

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Waits until each expected role has registered a service with {@code waystation.role}, and tells
- * what keeps it.
+ * Waits until each expected role has registered a service with the property {@code
+ * waystation.role}, and logs what is still missing.
  *
  * <p>One thread waits; the framework's threads call the listener.
  */
@@ -31,12 +31,12 @@ public final class Readiness {
     static final String ROLE = "waystation.role";
     static final String ENDPOINT = "waystation.endpoint";
     static final String NOTE = "waystation.note";
-    public static final String NOTE_WORD = "NOTE ";
+    public static final String NOTE_PREFIX = "NOTE ";
 
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
     private static final String FILTER = "(" + ROLE + "=*)";
-    private static final Duration LOOK_FOR_FAILURE = Duration.ofMillis(200);
-    private static final Duration SAY_WHAT_IS_MISSING = Duration.ofSeconds(10);
+    private static final Duration FAILURE_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final BundleContext context;
     private final Components components;
@@ -53,11 +53,11 @@ public final class Readiness {
     }
 
     /**
-     * Waits without limit: a role that has to recover takes as long as that takes, and the log says
-     * so every ten seconds.
+     * Waits without a timeout, because a role's recovery can take arbitrarily long. Logs the
+     * missing roles every ten seconds.
      *
      * @return the endpoints, in the order of the READY line
-     * @throws StartException when a component of the installation has failed
+     * @throws StartException if a component of the installation has failed
      */
     public Map<Role, String> await() throws InterruptedException {
         ServiceListener listener = event -> signal();
@@ -74,24 +74,24 @@ public final class Readiness {
     }
 
     private Map<Role, String> awaitRoles() throws InterruptedException {
-        long sayAtNs = System.nanoTime() + SAY_WHAT_IS_MISSING.toNanos();
+        long nextLogNs = System.nanoTime() + LOG_INTERVAL.toNanos();
         while (true) {
             Map<Role, String> endpoints = endpoints();
             components.throwIfAnyFailed();
             if (endpoints.keySet().containsAll(expected)) {
                 return endpoints;
             }
-            if (System.nanoTime() - sayAtNs >= 0) {
-                sayAtNs += SAY_WHAT_IS_MISSING.toNanos();
-                sayWhatIsMissing(endpoints.keySet());
+            if (System.nanoTime() - nextLogNs >= 0) {
+                nextLogNs += LOG_INTERVAL.toNanos();
+                logMissingRoles(endpoints.keySet());
             }
             synchronized (changed) {
-                changed.wait(LOOK_FOR_FAILURE.toMillis());
+                changed.wait(FAILURE_POLL_INTERVAL.toMillis());
             }
         }
     }
 
-    private void sayWhatIsMissing(Set<Role> ready) {
+    private void logMissingRoles(Set<Role> ready) {
         String roles =
                 expected.stream()
                         .filter(role -> !ready.contains(role))
@@ -121,9 +121,9 @@ public final class Readiness {
     private Map<Role, String> endpoints() {
         Map<Role, Set<String>> found = new EnumMap<>(Role.class);
         for (ServiceReference<?> reference : references()) {
-            if (reference.getProperty(ROLE) instanceof String word
+            if (reference.getProperty(ROLE) instanceof String name
                     && reference.getProperty(ENDPOINT) instanceof String endpoint) {
-                Role.of(word)
+                Role.of(name)
                         .ifPresent(
                                 role ->
                                         found.computeIfAbsent(role, any -> new TreeSet<>())
@@ -135,13 +135,13 @@ public final class Readiness {
         return endpoints;
     }
 
-    /** What the roles have to say to whoever starts the node, each in one line. */
+    /** Returns the roles' startup notes for the operator, one line each. */
     public List<String> notes() {
         return references().stream()
                 .filter(reference -> reference.getProperty(NOTE) instanceof String)
                 .map(
                         reference ->
-                                NOTE_WORD
+                                NOTE_PREFIX
                                         + reference.getProperty(ROLE)
                                         + ": "
                                         + reference.getProperty(NOTE))

@@ -24,68 +24,73 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Parts of the node that a jar in {@code plugins/} takes the place of, for as long as it lies
- * there: the name server and the store. While one is replaced, the node's broker groups hand over,
- * pause and go on. One thread at a time.
+ * Overrides the built-in name server and store bundles while a jar with the same symbolic name is
+ * in {@code plugins/}. During a replacement, the node's broker groups hand over, pause and resume.
+ * Not thread-safe.
  */
 final class Replacements {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replacements.class);
 
-    /** All others carry interfaces between parts: they change with the whole node. */
+    /**
+     * The bundles that can be replaced at run time. All others export interfaces that other bundles
+     * use, and require a restart.
+     */
     private static final Set<String> REPLACEABLE =
             Set.of("waystation-nameserver", "waystation-store-lmdb");
 
     /** Bundles of the installation by symbolic name. */
-    private final Map<String, Bundle> own = new HashMap<>();
+    private final Map<String, Bundle> builtIn = new HashMap<>();
 
     private final Framework framework;
-    private final Map<Bundle, Taken> taken = new HashMap<>();
+    private final Map<Bundle, Source> sources = new HashMap<>();
 
-    /** Those that do not have the installation's content now. */
+    /** The bundles whose content currently differs from the installed jar. */
     private final Set<Bundle> replaced = new HashSet<>();
 
-    /** The jar that a bundle is read from, as it was then: the last one that came. */
-    private record Taken(Path jar, FileTime time) {}
+    /**
+     * The most recent replacement jar for a bundle, with its modification time when it was applied.
+     */
+    private record Source(Path jar, FileTime time) {}
 
     Replacements(Framework framework) {
         this.framework = framework;
     }
 
     /**
-     * Uses what lies in the folders from the start.
+     * Applies the replacements that are already in the plugin directories at startup.
      *
-     * @param installed bundles, none of which has been started
+     * @param installed the built-in bundles, none of which has started yet
      */
-    void begin(Collection<Bundle> installed, List<Path> folders) {
-        installed.forEach(bundle -> own.put(bundle.getSymbolicName(), bundle));
-        for (Path folder : folders) {
-            for (Path jar : jars(folder)) {
+    void initialize(Collection<Bundle> installed, List<Path> directories) {
+        installed.forEach(bundle -> builtIn.put(bundle.getSymbolicName(), bundle));
+        for (Path directory : directories) {
+            for (Path jar : jars(directory)) {
                 String name = BundleName.of(jar).symbolicName();
                 if (REPLACEABLE.contains(name)) {
-                    take(name, jar);
+                    apply(name, jar);
                 }
             }
         }
     }
 
-    private static List<Path> jars(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> jars(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".jar")).toList();
         } catch (IOException e) {
-            LOG.warn("{} cannot be read: {}", folder, Causes.describe(e));
+            LOG.warn("{} cannot be read: {}", directory, Causes.describe(e));
             return List.of();
         }
     }
 
-    /** Whether a bundle of that name belongs to the node itself. */
-    boolean concern(String symbolicName) {
-        return own.containsKey(symbolicName);
+    /** Returns whether a built-in bundle has this symbolic name. */
+    boolean isBuiltIn(String symbolicName) {
+        return builtIn.containsKey(symbolicName);
     }
 
-    /** A jar has come, or another in its place. */
-    void take(String symbolicName, Path jar) {
-        Bundle bundle = own.get(symbolicName);
+    /** Applies a new or updated replacement jar. */
+    void apply(String symbolicName, Path jar) {
+        Bundle bundle = builtIn.get(symbolicName);
         if (bundle == null || !REPLACEABLE.contains(symbolicName)) {
             LOG.error(
                     "{} is ignored: {} cannot be replaced while the node runs. Replace its jar in"
@@ -95,8 +100,8 @@ final class Replacements {
             return;
         }
         try {
-            Taken now = new Taken(jar, Files.getLastModifiedTime(jar));
-            if (!now.equals(taken.put(bundle, now))) {
+            Source source = new Source(jar, Files.getLastModifiedTime(jar));
+            if (!source.equals(sources.put(bundle, source))) {
                 try (InputStream content = Files.newInputStream(jar)) {
                     replace(bundle, jar, content);
                 }
@@ -106,15 +111,15 @@ final class Replacements {
         }
     }
 
-    /** A jar is gone: the installation's own is used again. */
-    void end(Path jar) {
-        List<Bundle> left =
-                taken.entrySet().stream()
+    /** Reverts to the installed bundle after its replacement jar was removed. */
+    void remove(Path jar) {
+        List<Bundle> affected =
+                sources.entrySet().stream()
                         .filter(each -> each.getValue().jar.equals(jar))
                         .map(Map.Entry::getKey)
                         .toList();
-        taken.keySet().removeAll(left);
-        left.stream().filter(replaced::contains).forEach(this::restore);
+        sources.keySet().removeAll(affected);
+        affected.stream().filter(replaced::contains).forEach(this::restore);
     }
 
     private void replace(Bundle bundle, Path jar, InputStream content) {
@@ -138,17 +143,17 @@ final class Replacements {
     }
 
     /**
-     * Stops a bundle, gives it another content and starts it, as soon as its start level is
-     * reached.
+     * Stops a bundle, replaces its content, and starts it once its start level is reached.
      *
-     * @param content null: that of the installation
-     * @return whether it can be used
+     * @param content the new content, or null for the installed jar
+     * @return whether the updated bundle resolves
      */
     private boolean update(Bundle bundle, @Nullable InputStream content) {
         try {
             bundle.update(content);
             bundle.start(Bundle.START_ACTIVATION_POLICY);
-            // Before its start level is reached, the start says nothing of that.
+            // Resolve explicitly, because start() does not resolve a bundle whose start level has
+            // not been reached.
             boolean isUsable =
                     framework.adapt(FrameworkWiring.class).resolveBundles(List.of(bundle));
             if (!isUsable) {

@@ -35,7 +35,7 @@ public final class SettingsPublisher {
     /** Configurations that exist on every node, whatever its roles. */
     private static final List<String> COMMON = List.of("node", "controller", "store", "transport");
 
-    /** Any bundle may read any of these configurations. */
+    /** The bundle location that lets any bundle read a configuration. */
     private static final String ANY_BUNDLE = "?";
 
     private final ConfigurationAdmin admin;
@@ -109,13 +109,14 @@ public final class SettingsPublisher {
                                                 PluginSettings.ownerOf(key).orElseThrow(),
                                                 _ -> new HashMap<>())
                                         .put(key, value));
-        // A plugin whose last line was removed returns to its defaults.
+        // Keep previously configured plugins in the set, so that a plugin whose last setting was
+        // removed is reset to its defaults.
         configuredPlugins.addAll(byPlugin.keySet());
         for (String plugin : configuredPlugins) {
             try {
                 update(PluginSettings.PID_PREFIX + plugin, byPlugin.getOrDefault(plugin, Map.of()));
             } catch (IllegalArgumentException e) {
-                // For example, two keys that differ only in case.
+                // ConfigurationAdmin rejects, for example, two keys that differ only in case.
                 LOG.error("Ignoring the settings of plugin {}: {}", plugin, e.getMessage());
             }
         }

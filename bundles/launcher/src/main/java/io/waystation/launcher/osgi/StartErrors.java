@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * Collects what goes wrong while bundles of the installation start. From {@link #close} on nothing
- * is collected: later errors, those of plugins among them, are only logged.
+ * Collects framework errors while the installation's bundles start. After {@link #close}, errors,
+ * including those of plugins, are only logged.
  */
 final class StartErrors implements FrameworkListener {
 

@@ -1,20 +1,20 @@
 package io.waystation.launcher.osgi;
 
-/** Start levels with a meaning; the folders of {@code bundles/} carry the same numbers. */
+/** The OSGi start levels. The directory names in {@code bundles/} use the same numbers. */
 final class StartLevels {
 
-    /** SCR and ConfigurationAdmin: after this level the settings are published. */
+    /** The level of SCR and ConfigurationAdmin. The settings are published after it is reached. */
     static final int CONTAINER = 10;
 
-    /** Our bundles: when it is reached the roles must come up. */
+    /** The level of Waystation's bundles, at which the roles start. */
     static final int ROLES = 30;
 
-    /** What comes from {@code plugins/}. */
+    /** The level of the bundles in {@code plugins/}. */
     static final int PLUGINS = 40;
 
     /**
-     * The watcher of {@code plugins/}: above the plugins, so that it stops before them and restarts
-     * none.
+     * The level of the plugin watcher. It is above the plugins so that the watcher stops first and
+     * does not restart them.
      */
     static final int PLUGIN_WATCH = 50;
 

@@ -3,9 +3,12 @@ package io.waystation.launcher.text;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes characters visible that could forge a log line or control a terminal. Stateless. */
+/** Escapes characters that could forge a log line or control a terminal. Stateless. */
 public final class ControlCharacters {
-    /** Controls except the tab, line separators, and overrides of the text direction. */
+    /**
+     * Matches control characters other than tab, Unicode line separators, and bidirectional
+     * overrides.
+     */
     private static final Pattern UNSAFE =
             Pattern.compile("[\\p{Cc}\\u2028-\\u202E\\u2066-\\u2069&&[^\\t]]");
 
@@ -16,7 +19,7 @@ public final class ControlCharacters {
         return escape(text, "\\n");
     }
 
-    /** Escapes everything but line feeds. */
+    /** Escapes all unsafe characters except line feeds. */
     static String escapeWithinLines(String text) {
         return escape(text, "\n");
     }

@@ -15,7 +15,7 @@ import java.util.List;
 public final class LogEscaping {
     private LogEscaping() {}
 
-    /** Must be called before Logback is configured. Not thread-safe. */
+    /** Installs the converters. Must be called before Logback is configured. Not thread-safe. */
     public static void install() {
         for (String word : List.of("m", "msg", "message")) {
             PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, EscapedMessage::new);

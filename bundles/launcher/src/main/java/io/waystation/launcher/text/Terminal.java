@@ -9,7 +9,7 @@ import java.io.Writer;
 public final class Terminal {
     private Terminal() {}
 
-    /** Returns whether standard output is a terminal, as {@code bin/waystation} found it. */
+    /** Returns whether standard output is a terminal, as detected by {@code bin/waystation}. */
     public static boolean isAttached() {
         return Boolean.getBoolean("waystation.terminal");
     }

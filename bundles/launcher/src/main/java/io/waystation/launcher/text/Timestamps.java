@@ -10,7 +10,7 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 
-/** Reads points in time that begin with the year. Stateless. */
+/** Parses timestamps in year-first formats. Stateless. */
 public final class Timestamps {
     private static final DateTimeFormatter FORMAT =
             new DateTimeFormatterBuilder()

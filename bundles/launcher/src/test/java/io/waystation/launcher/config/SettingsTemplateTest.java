@@ -39,6 +39,6 @@ class SettingsTemplateTest {
 
     @Test
     void everyRoleCanBeConfigured() {
-        assertTrue(SettingsCatalog.get("node.roles").isNormalized(String.join(",", Role.words())));
+        assertTrue(SettingsCatalog.get("node.roles").isNormalized(String.join(",", Role.labels())));
     }
 }

@@ -25,8 +25,8 @@ class SettingsTest {
 
     private final Path file;
 
-    SettingsTest(@TempDir Path folder) {
-        file = folder.resolve("waystation.properties");
+    SettingsTest(@TempDir Path directory) {
+        file = directory.resolve("waystation.properties");
     }
 
     @Test
@@ -42,14 +42,14 @@ class SettingsTest {
     }
 
     @Test
-    void commentsBlankLinesAndBlanksRoundTheEqualsSignMeanNothing() throws IOException {
+    void ignoresCommentsBlankLinesAndPadding() throws IOException {
         Settings settings = load("# node.id = other\n\n   node.id  =   mine  \r\n", Map.of());
 
         assertEquals("mine", settings.text("node.id"));
     }
 
     @Test
-    void tellsAllMistakesAtOnceEachWithItsLine() throws IOException {
+    void reportsAllErrorsWithLineNumbers() throws IOException {
         assertEquals(
                 List.of(
                         file + ":1: invalid line, expected key = value",
@@ -81,7 +81,7 @@ class SettingsTest {
         "nameserver.list, 'a:1,b:0'",
         "nameserver.list, 'a:1,:2'"
     })
-    void refuses(String key, String value) throws IOException {
+    void rejectsInvalidValue(String key, String value) throws IOException {
         List<String> problems = problems("", Map.of(key, value));
 
         assertEquals(1, problems.size(), problems::toString);
@@ -92,7 +92,7 @@ class SettingsTest {
     }
 
     @Test
-    void takesListsWithCommasAndSemicolons() throws IOException {
+    void acceptsListsWithCommasAndSemicolons() throws IOException {
         Settings settings =
                 load(
                         "nameserver.list = a:1; 10.0.0.2:65535,[::1]:3\nnode.roles = broker\n",
@@ -105,7 +105,7 @@ class SettingsTest {
     }
 
     @Test
-    void allAddressesNeedAnAdvertisedOneAndTheErrorSaysWhatToWrite() throws IOException {
+    void wildcardBindAddressRequiresAdvertisedAddress() throws IOException {
         List<String> problems = problems("\nbind.address=0.0.0.0\n", Map.of());
 
         assertEquals(1, problems.size());
@@ -121,9 +121,9 @@ class SettingsTest {
         assertEquals(1, problems("bind.address=::\n", Map.of()).size());
         assertEquals(
                 1, problems("bind.address=0.0.0.0\nadvertised.address=0.0.0.0\n", Map.of()).size());
-        Settings right =
+        Settings valid =
                 load("bind.address=0.0.0.0\nadvertised.address=mq.example.org\n", Map.of());
-        assertEquals("mq.example.org", right.advertisedAddress());
+        assertEquals("mq.example.org", valid.advertisedAddress());
     }
 
     @Test
@@ -137,34 +137,34 @@ class SettingsTest {
         assertEquals(
                 List.of(file + ":1: console.insecure=true contradicts console.tls=true"),
                 problems("console.insecure=true\nconsole.tls=true\n", Map.of()));
-        Settings right =
+        Settings valid =
                 load(
                         "console.tls.keystore=own.p12\nconsole.tls.passwordFile=etc/password\n",
                         Map.of());
-        assertEquals("own.p12", right.text("console.tls.keystore"));
+        assertEquals("own.p12", valid.text("console.tls.keystore"));
     }
 
     @Test
-    void whereNothingIsAdvertisedTheBindAddressIs() throws IOException {
+    void advertisedAddressDefaultsToBindAddress() throws IOException {
         Settings settings = load("bind.address=10.1.2.3\n", Map.of());
 
         assertEquals("10.1.2.3", settings.advertisedAddress());
     }
 
     @Test
-    void twoPortsThatWereWrittenMustDifferButAnyNumberMayBeChosenByTheSystem() throws IOException {
+    void explicitPortsMustDifferUnlessZero() throws IOException {
         assertEquals(
                 List.of(
                         file
                                 + ":2: nameserver.port and broker.port are both 7000; the ports"
                                 + " must differ"),
                 problems("nameserver.port=7000\nbroker.port=7000\n", Map.of()));
-        // 10913 is the default of transport.port, which a node alone does not open.
+        // 10913 is the default of transport.port, which a standalone node does not open.
         load("nameserver.port=10913\nbroker.port=0\nconsole.port=0\n", Map.of());
     }
 
     @Test
-    void nodesAndGroupsOfAClusterAreNamedWhenTheyAreNotWrittenSo() throws IOException {
+    void rejectsMalformedNodeAndGroupLists() throws IOException {
         load(
                 """
                 cluster.nodes=n1@127.0.0.1:7001, n2@[::1]:7002
@@ -185,7 +185,7 @@ class SettingsTest {
     }
 
     @Test
-    void aFileThatIsNoTextIsNamed() throws IOException {
+    void rejectsBinaryFile() throws IOException {
         Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 
         ConfigurationException refused =

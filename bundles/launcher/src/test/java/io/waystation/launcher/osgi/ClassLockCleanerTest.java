@@ -31,7 +31,8 @@ final class ClassLockCleanerTest {
             Class<?> loaded = staying.loadClass(Function.class.getName());
             @SuppressWarnings("unchecked")
             var locks = (Map<String, Thread>) ClassLockCleaner.locks(loaded.getClassLoader());
-            // What the loser of a race to define the class leaves behind.
+            // Simulate the entry that the losing thread leaves behind after a race to define the
+            // class.
             locks.put(loaded.getName(), Thread.currentThread());
 
             replaced.update();

@@ -23,11 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lines and files that people and scripts read. */
+/** Tests the launcher's output formats and state files. */
 class LauncherTextTest {
 
     @Test
-    void anUnwritableDirectoryComesWithItsRemedy() {
+    void accessDeniedErrorIncludesRemedy() {
         assertTrue(
                 Components.reason(
                                 "failed\n"
@@ -51,7 +51,7 @@ class LauncherTextTest {
     }
 
     @Test
-    void theLastCauseOfAComponentsFailureIsWhatIsTold() {
+    void reportsRootCauseOfComponentFailure() {
         assertEquals(
                 "broker.port 10911 is taken (java.lang.IllegalStateException)",
                 Components.reason(
@@ -66,8 +66,8 @@ class LauncherTextTest {
     }
 
     @Test
-    void aNodesStateIsReadAsItWasWritten(@TempDir Path folder) throws IOException {
-        Home home = new Home(folder);
+    void nodeStateRoundTrips(@TempDir Path directory) throws IOException {
+        Home home = new Home(directory);
         Files.createDirectories(home.data());
         Map<String, String> roles = new LinkedHashMap<>();
         roles.put("nameserver", "h:9876");
@@ -89,7 +89,7 @@ class LauncherTextTest {
     }
 
     @Test
-    void aStateThatAnotherProcessOfThatIdDidNotWriteNamesNoProcess() {
+    void detectsReusedPid() {
         long self = ProcessHandle.current().pid();
         NodeState own =
                 new NodeState(
@@ -114,16 +114,16 @@ class LauncherTextTest {
 
     @Test
     void jsonTextIsEscaped() {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("a", "say \"hi\" \\ \n");
-        facts.put("b", 1L);
-        facts.put("c", true);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("a", "say \"hi\" \\ \n");
+        fields.put("b", 1L);
+        fields.put("c", true);
 
-        assertEquals("{\"a\":\"say \\\"hi\\\" \\\\ \\n\",\"b\":1,\"c\":true}", Json.of(facts));
+        assertEquals("{\"a\":\"say \\\"hi\\\" \\\\ \\n\",\"b\":1,\"c\":true}", Json.of(fields));
     }
 
     @Test
-    void aBundleFoldersNameIsItsStartLevel(@TempDir Path bundles) throws IOException {
+    void bundleDirectoryNameDeterminesStartLevel(@TempDir Path bundles) throws IOException {
         Files.createFile(Files.createDirectories(bundles.resolve("30-ours")).resolve("b.jar"));
         Files.createFile(Files.createDirectories(bundles.resolve("5-first")).resolve("z.jar"));
         Files.createFile(bundles.resolve("30-ours/notes.txt"));
@@ -138,7 +138,7 @@ class LauncherTextTest {
     }
 
     @Test
-    void theInstalledJvmFlagsHoldThoseThatTheTestsRunWith() throws IOException {
+    void installedJvmOptionsIncludeTestFlags() throws IOException {
         List<String> installed =
                 Files.readAllLines(Path.of("../../appliance-config/etc/jvm.options"));
 

@@ -22,7 +22,7 @@ class TimestampsTest {
         "2026-12-25T08:52:00+05:30, 2026-12-25T03:22:00Z",
         "2026-12-25 08:52:00 +0800, 2026-12-25T00:52:00Z"
     })
-    void reads(String text, Instant expected) {
+    void parsesTimestamp(String text, Instant expected) {
         assertEquals(expected, Timestamps.parse(text, ZONE));
     }
 

@@ -14,14 +14,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** One measure over time; {@code charts.js} draws it with uPlot. */
+/** A time-series chart of one measure, drawn by {@code charts.js} with uPlot. */
 @StyleSheet("context://uplot/uPlot.min.css")
 @JavaScript("context://uplot/uPlot.iife.min.js")
 @JavaScript("context://charts.js")
 final class Chart extends Div {
     private static final long serialVersionUID = 1;
 
-    /** One line per colour. The title says when there are more. */
+    /**
+     * Maximum number of lines, one per available colour. The title indicates when lines are
+     * omitted.
+     */
     private static final int LINES_MAX = 8;
 
     private final Measure measure;

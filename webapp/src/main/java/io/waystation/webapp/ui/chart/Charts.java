@@ -54,15 +54,15 @@ public final class Charts extends Div {
 
     /** Reads the history unless it is unchanged. Does not need the session lock. */
     public Data load(Operator operator) {
-        Period wanted = period;
+        Period requested = period;
         Data last = shown;
         boolean isCurrent =
                 last != null
-                        && last.period == wanted
-                        && last.timeline.toMs() == operator.history().endMs(wanted);
+                        && last.period == requested
+                        && last.timeline.toMs() == operator.history().endMs(requested);
         return isCurrent
                 ? Objects.requireNonNull(last)
-                : new Data(wanted, operator.history().read(wanted));
+                : new Data(requested, operator.history().read(requested));
     }
 
     /** Draws all lines. */

@@ -45,7 +45,7 @@ public final class BrokerGroupView extends DetailView<BrokerGroupView.Data> {
     }
 
     @Override
-    public Data look(Operator operator) {
+    public Data fetch(Operator operator) {
         BrokerGroup group =
                 operator.brokerGroups().list().stream()
                         .filter(each -> each.name().equals(name()))

@@ -30,23 +30,23 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Broker groups: who is master, who has everything, how far each replica is. */
+/** Lists the broker groups with their masters, in-sync sets and replica positions. */
 @Route(value = "broker-groups", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.CLUSTER,
         order = 10,
         icon = VaadinIcon.CLUSTER,
         title = "brokerGroups.title")
-public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
+public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
 
     private static final long serialVersionUID = 1;
 
     /**
-     * All groups, and the history of one.
+     * All broker groups, and the election history of the selected one.
      *
-     * @param chosen its name
+     * @param selected the name of the selected group
      */
-    record Seen(List<BrokerGroup> groups, String chosen, List<RoleChange> history) {}
+    record Data(List<BrokerGroup> groups, String selected, List<RoleChange> history) {}
 
     private final Rows<BrokerGroup> groups = new Rows<>(BrokerGroup::name);
 
@@ -54,26 +54,29 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     private final ReplicaGrid replicas = new ReplicaGrid();
     private final RoleChangeGrid history = new RoleChangeGrid();
 
-    /** Whose history is shown. */
-    private volatile String chosenName = "";
+    /** The name of the group whose history is shown. */
+    private volatile String selectedName = "";
 
     public BrokerGroupsView() {
         super("brokerGroups.title");
         configureGroups();
 
-        action(BrokerGroups.HAND_OVER, "hand-over", () -> withChosen(chosen(), this::chooseMaster));
+        action(
+                BrokerGroups.HAND_OVER,
+                "hand-over",
+                () -> withSelected(selected(), this::chooseMaster));
         action(
                 BrokerGroups.ELECT_UNCLEAN,
                 "elect-unclean",
-                () -> withChosen(chosen(), this::chooseUncleanMaster));
+                () -> withSelected(selected(), this::chooseUncleanMaster));
         action(
                 BrokerGroups.ADD_REPLICA,
                 "add-replica",
-                () -> withChosen(chosen(), this::chooseNewReplica));
+                () -> withSelected(selected(), this::chooseNewReplica));
         action(
                 BrokerGroups.REMOVE_REPLICA,
                 "remove-replica",
-                () -> withChosen(chosen(), this::chooseOldReplica));
+                () -> withSelected(selected(), this::chooseOldReplica));
         add(
                 grid,
                 new Panel(getTranslation("brokerGroups.replicas"), replicas),
@@ -93,8 +96,8 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                 .setHeader(getTranslation("brokerGroups.strategy"));
         grid.addColumn(group -> getTranslation("knowledge." + group.knowledge()))
                 .setHeader(getTranslation("brokerGroups.knowledge"));
-        widen(grid);
-        // One is always chosen: a click on it again does not take that back.
+        autoSizeColumns(grid);
+        // Keep one row selected: clicking it again must not deselect it.
         ((GridSingleSelectionModel<BrokerGroup>) grid.getSelectionModel())
                 .setDeselectAllowed(false);
         grid.addSelectionListener(event -> showReplicas());
@@ -116,7 +119,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
         List<String> others =
                 group.members().stream().filter(each -> !each.equals(group.master())).toList();
         if (others.isEmpty()) {
-            tell(getTranslation("brokerGroups.nobodyElse", group.name()));
+            showInfo(getTranslation("brokerGroups.nobodyElse", group.name()));
             return;
         }
         chooseNode(
@@ -127,25 +130,25 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                 node -> handOver(group.name(), node));
     }
 
-    /** Says what would happen at each node before anything is done. */
+    /** Opens a dialog for choosing a node, with a preview of the action for the selected node. */
     private void chooseNode(
             String group,
             String action,
             List<String> nodes,
             UnaryOperator<String> preview,
             Consumer<String> work) {
-        Paragraph told = new Paragraph();
-        told.setId("preview");
-        told.addClassName("narrow");
+        Paragraph previewText = new Paragraph();
+        previewText.setId("preview");
+        previewText.addClassName("narrow");
         Select<String> node = new Select<>();
         node.setId("node");
         node.setLabel(getTranslation("brokerGroups.node." + action));
         node.setItems(nodes);
         node.addValueChangeListener(
-                event -> attempt(() -> told.setText(preview.apply(event.getValue()))));
+                event -> attempt(() -> previewText.setText(preview.apply(event.getValue()))));
         node.setValue(nodes.getFirst());
         new Form(this, getTranslation("brokerGroups.title." + action, group))
-                .with(node, told)
+                .with(node, previewText)
                 .open("button." + action, () -> work.accept(node.getValue()));
     }
 
@@ -155,7 +158,10 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                 : ErrorMessages.translate(handOver.obstacle());
     }
 
-    /** It can take ten seconds; whoever leaves the view meanwhile does not end it. */
+    /**
+     * Runs the handover in the background. It can take ten seconds, and continues if the user
+     * leaves the view.
+     */
     private void handOver(String group, String node) {
         Operator operator = operator();
         inBackground(
@@ -163,7 +169,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                 getTranslation("brokerGroups.handedOver", group, node));
     }
 
-    /** The one that has most comes first. */
+    /** Opens the unclean election dialog, with the most up-to-date replica listed first. */
     private void chooseUncleanMaster(BrokerGroup group) {
         String best = operator().brokerGroups().previewUncleanElection(group.name(), "").to();
         List<String> nodes = new ArrayList<>(group.members());
@@ -207,7 +213,7 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
                         .filter(node -> !group.members().contains(node))
                         .toList();
         if (others.isEmpty()) {
-            tell(getTranslation("brokerGroups.everywhere", group.name()));
+            showInfo(getTranslation("brokerGroups.everywhere", group.name()));
             return;
         }
         chooseNode(
@@ -263,23 +269,26 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     }
 
     private void showReplicas() {
-        replicas.show(chosen().map(BrokerGroup::replicas).orElse(List.of()));
-        String name = chosen().map(BrokerGroup::name).orElse("");
-        if (!name.equals(chosenName)) {
-            chosenName = name;
+        replicas.show(selected().map(BrokerGroup::replicas).orElse(List.of()));
+        String name = selected().map(BrokerGroup::name).orElse("");
+        if (!name.equals(selectedName)) {
+            selectedName = name;
             history.show(history(operator(), name));
         }
     }
 
-    /** As it is now: the grid keeps the line that was clicked. */
-    private Optional<BrokerGroup> chosen() {
+    /**
+     * Returns the current version of the selected group. The grid itself keeps the object that was
+     * clicked.
+     */
+    private Optional<BrokerGroup> selected() {
         return grid.asSingleSelect().getOptionalValue().flatMap(group -> groups.find(group.name()));
     }
 
     @Override
-    public Seen look(Operator operator) {
-        String name = chosenName;
-        return new Seen(operator.brokerGroups().list(), name, history(operator, name));
+    public Data fetch(Operator operator) {
+        String name = selectedName;
+        return new Data(operator.brokerGroups().list(), name, history(operator, name));
     }
 
     private static List<RoleChange> history(Operator operator, String group) {
@@ -287,14 +296,14 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Seen> {
     }
 
     @Override
-    public void show(Seen seen) {
-        groups.show(seen.groups);
-        if (grid.getSelectedItems().isEmpty() && !seen.groups.isEmpty()) {
-            grid.select(seen.groups.getFirst());
+    public void show(Data data) {
+        groups.show(data.groups);
+        if (grid.getSelectedItems().isEmpty() && !data.groups.isEmpty()) {
+            grid.select(data.groups.getFirst());
         }
         showReplicas();
-        if (seen.chosen.equals(chosenName)) {
-            history.show(seen.history);
+        if (data.selected.equals(selectedName)) {
+            history.show(data.history);
         }
     }
 }

@@ -27,7 +27,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Revisions of the configuration document, what lies between two of them, and the way back. */
+/**
+ * Shows the revisions of the configuration document and their differences, and changes or rolls
+ * back the document.
+ */
 @Route(value = "configuration", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.CLUSTER,
@@ -51,7 +54,7 @@ public final class ConfigurationView extends ConsoleView {
         action(
                 ClusterConfiguration.CHANGE_CONFIGURATION,
                 "roll-back",
-                () -> withChosen(history, this::previewRollBack));
+                () -> withSelected(history, this::previewRollBack));
         from.addValueChangeListener(event -> attempt(this::compare));
         to.addValueChangeListener(event -> attempt(this::compare));
         add(history, new HorizontalLayout(from, to), difference);
@@ -69,7 +72,7 @@ public final class ConfigurationView extends ConsoleView {
                 .setHeader(getTranslation("configuration.asRevision"));
         history.addColumn(ConfigurationRevision::changesText)
                 .setHeader(getTranslation("configuration.changes"));
-        widen(history);
+        autoSizeColumns(history);
         history.asSingleSelect()
                 .addValueChangeListener(
                         event -> {
@@ -97,7 +100,7 @@ public final class ConfigurationView extends ConsoleView {
                 .setHeader(getTranslation("configuration.before"));
         grid.addColumn(each -> orNone(each.after()))
                 .setHeader(getTranslation("configuration.after"));
-        widen(grid);
+        autoSizeColumns(grid);
         return grid;
     }
 
@@ -116,8 +119,8 @@ public final class ConfigurationView extends ConsoleView {
         TextField value = new TextField(getTranslation("configuration.value"));
         value.setId("value");
         value.setPlaceholder(getTranslation("configuration.unset"));
-        Paragraph now = new Paragraph();
-        now.addClassName("narrow");
+        Paragraph current = new Paragraph();
+        current.addClassName("narrow");
         Select<Entry> key = new Select<>();
         key.setId("key");
         key.setLabel(getTranslation("configuration.key"));
@@ -128,13 +131,13 @@ public final class ConfigurationView extends ConsoleView {
                     Entry entry = event.getValue();
                     value.setValue(entry.desired());
                     value.setHelperText(entry.legal());
-                    now.setText(
+                    current.setText(
                             getTranslation(
                                     "configuration.now", entry.description(), actual(entry)));
                 });
         key.setValue(key.getListDataView().getItem(0));
         new Form(this, getTranslation("configuration.change"))
-                .with(key, now, value)
+                .with(key, current, value)
                 .open(
                         "button.preview",
                         () -> previewChange(key.getValue().key(), value.getValue().strip()));
@@ -156,8 +159,8 @@ public final class ConfigurationView extends ConsoleView {
                 () -> operator().configuration().change(plan.seenRevision(), change));
     }
 
-    private void previewRollBack(ConfigurationRevision chosen) {
-        long revision = chosen.number();
+    private void previewRollBack(ConfigurationRevision selected) {
+        long revision = selected.number();
         ConfigurationPlan plan = operator().configuration().planRollBack(revision);
         preview(
                 getTranslation("configuration.rollBack", Long.toString(revision)),
@@ -167,7 +170,9 @@ public final class ConfigurationView extends ConsoleView {
     }
 
     /**
-     * @param work answers the revision that it makes
+     * Shows a plan's changes and asks for confirmation.
+     *
+     * @param work applies the plan and returns the new revision number
      */
     private void preview(
             String title, ConfigurationPlan plan, String submitKey, LongSupplier work) {
@@ -187,7 +192,8 @@ public final class ConfigurationView extends ConsoleView {
     public void refresh() {
         List<ConfigurationRevision> revisions = operator().configuration().history();
         history.setItems(revisions);
-        // Beside those that are kept, the document before the first of them.
+        // Include the revision before the oldest retained one, so that the oldest change can be
+        // compared too.
         List<Long> numbers =
                 revisions.isEmpty()
                         ? List.of()

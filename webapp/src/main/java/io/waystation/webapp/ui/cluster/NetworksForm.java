@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Changes which client addresses belong to a zone, and says meanwhile what that would mean. */
+/** A dialog that edits the client networks of a zone, with a live preview of the effect. */
 record NetworksForm(ConsoleView view, Zone zone) {
 
-    private static final Pattern BETWEEN = Pattern.compile("[,;\\s]+");
+    private static final Pattern SEPARATOR = Pattern.compile("[,;\\s]+");
 
     void open() {
         TextField networks = new TextField(text("zones.networks"));
@@ -40,7 +40,7 @@ record NetworksForm(ConsoleView view, Zone zone) {
                                         .changeNetworks(zone.name(), list(networks.getValue())));
     }
 
-    /** What would be, or why it cannot. */
+    /** Returns the effect of the entered networks, or the validation error. */
     private String preview(String networks) {
         try {
             Map<String, List<String>> changes =
@@ -48,14 +48,14 @@ record NetworksForm(ConsoleView view, Zone zone) {
             return changes.isEmpty()
                     ? text("zones.same")
                     : changes.entrySet().stream()
-                            .map(change -> meaning(change.getKey(), change.getValue()))
+                            .map(change -> describe(change.getKey(), change.getValue()))
                             .collect(Collectors.joining(" "));
         } catch (ManagementException e) {
             return ErrorMessages.text(view, e);
         }
     }
 
-    private String meaning(String name, List<String> networks) {
+    private String describe(String name, List<String> networks) {
         return networks.isEmpty()
                 ? text("zones.fromNowhere", name)
                 : text("zones.from", name, String.join(", ", networks));
@@ -66,6 +66,6 @@ record NetworksForm(ConsoleView view, Zone zone) {
     }
 
     private static List<String> list(String networks) {
-        return BETWEEN.splitAsStream(networks).filter(network -> !network.isEmpty()).toList();
+        return SEPARATOR.splitAsStream(networks).filter(network -> !network.isEmpty()).toList();
     }
 }

@@ -61,7 +61,7 @@ public final class NodeView extends DetailView<NodeView.Data> {
     }
 
     @Override
-    public Data look(Operator operator) {
+    public Data fetch(Operator operator) {
         Node node =
                 operator.nodes().list().stream()
                         .filter(each -> each.id().equals(name()))

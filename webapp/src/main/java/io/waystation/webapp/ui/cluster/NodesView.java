@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Nodes of the cluster, and what each of them does. */
+/** Lists the cluster's nodes with their state, roles and replicas. */
 @Route(value = "nodes", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.CLUSTER,
@@ -61,11 +61,11 @@ public final class NodesView extends LiveView<List<Node>> {
         grid.addColumn(Node::address).setHeader(getTranslation("nodes.address"));
         grid.addColumn(Node::version).setHeader(getTranslation("plugins.version"));
         grid.time("nodes.started", Node::startedMs);
-        widen(grid);
-        action(Nodes.DRAIN_NODE, "drain", () -> withChosen(grid, this::drain));
-        action(Nodes.UNDRAIN_NODE, "undrain", () -> withChosen(grid, this::undrain));
-        action(Nodes.RESTART_NODE, "restart", () -> withChosen(grid, this::restart));
-        if (CurrentUser.ifAny() != null && operator().setup().isAlone()) {
+        autoSizeColumns(grid);
+        action(Nodes.DRAIN_NODE, "drain", () -> withSelected(grid, this::drain));
+        action(Nodes.UNDRAIN_NODE, "undrain", () -> withSelected(grid, this::undrain));
+        action(Nodes.RESTART_NODE, "restart", () -> withSelected(grid, this::restart));
+        if (CurrentUser.operatorOrNull() != null && operator().setup().isAlone()) {
             action(
                     NodeSetup.SET_UP_NODE,
                     "set-up",
@@ -80,7 +80,7 @@ public final class NodesView extends LiveView<List<Node>> {
         add(grid);
     }
 
-    private static boolean isThis(Node node) {
+    private static boolean isLocal(Node node) {
         return node.id().equals(CurrentUser.management().nodeId());
     }
 
@@ -104,7 +104,7 @@ public final class NodesView extends LiveView<List<Node>> {
         return names.isEmpty() ? "–" : String.join(", ", names);
     }
 
-    /** What a dialog says before anything is done. */
+    /** Builds the preview text of a confirmation dialog. */
     private static Div preview(String first, Stream<String> more) {
         Div preview = new Div();
         preview.setId("preview");
@@ -115,18 +115,20 @@ public final class NodesView extends LiveView<List<Node>> {
 
     private void drain(Node node) {
         List<HandOver> planned = operator().nodes().previewDrain(node.id());
-        Stream<String> means =
+        Stream<String> effects =
                 planned.isEmpty()
                         ? Stream.of(getTranslation("nodes.drainNothing"))
                         : planned.stream().map(this::preview);
         Operator operator = operator();
         new Form(this, getTranslation("nodes.drain", node.id()))
-                .with(preview(getTranslation("nodes.drainHelp", node.id()), means))
+                .with(preview(getTranslation("nodes.drainHelp", node.id()), effects))
                 .open(
                         "button.drain",
                         () ->
                                 inBackground(
-                                        () -> checkAll(operator.nodes().drain(node.id())),
+                                        () ->
+                                                requireAllHandedOver(
+                                                        operator.nodes().drain(node.id())),
                                         getTranslation("nodes.drained", node.id())));
     }
 
@@ -137,22 +139,22 @@ public final class NodesView extends LiveView<List<Node>> {
                 : ErrorMessages.translate(handOver.obstacle());
     }
 
-    /** It takes some seconds; the first group that was not handed over by then is told. */
-    private static void checkAll(List<HandOver> done) {
+    /** Throws an exception for the first group whose handover did not complete. */
+    private static void requireAllHandedOver(List<HandOver> done) {
         done.stream()
                 .filter(each -> !each.isPossible())
                 .findFirst()
                 .ifPresent(
-                        late -> {
+                        failed -> {
                             throw new ManagementException(
-                                    Reason.FAILED, late.group() + ": " + late.obstacle());
+                                    Reason.FAILED, failed.group() + ": " + failed.obstacle());
                         });
     }
 
     private void balance() {
         List<HandOver> planned = operator().nodes().previewBalance();
         if (planned.isEmpty()) {
-            tell(getTranslation("nodes.balanced"));
+            showInfo(getTranslation("nodes.balanced"));
             return;
         }
         Operator operator = operator();
@@ -168,7 +170,7 @@ public final class NodesView extends LiveView<List<Node>> {
                                         () -> {
                                             List<HandOver> done = new ArrayList<>();
                                             operator.nodes().balance(done::add);
-                                            checkAll(done);
+                                            requireAllHandedOver(done);
                                         },
                                         getTranslation("nodes.balanced")));
     }
@@ -193,7 +195,7 @@ public final class NodesView extends LiveView<List<Node>> {
                         "button.undrain",
                         () -> {
                             operator().nodes().undrain(node.id());
-                            tell(getTranslation("nodes.undrained", node.id()));
+                            showInfo(getTranslation("nodes.undrained", node.id()));
                         });
     }
 
@@ -203,7 +205,10 @@ public final class NodesView extends LiveView<List<Node>> {
                 .open("button.restart", () -> restartNow(node));
     }
 
-    /** One can restart a node also when nobody knows what that means for its groups. */
+    /**
+     * Describes a restart's effect on each group. If the preview fails, returns a warning instead,
+     * so that the node can still be restarted.
+     */
     private Stream<String> effects(Node node) {
         try {
             return operator().nodes().previewRestart(node.id()).stream()
@@ -223,21 +228,21 @@ public final class NodesView extends LiveView<List<Node>> {
     }
 
     private void restartNow(Node node) {
-        if (isThis(node)) {
-            RestartScreen.begin(this, "/nodes");
+        if (isLocal(node)) {
+            RestartScreen.restartNode(this, "/nodes");
         } else {
             operator().nodes().restart(node.id());
-            tell(getTranslation("nodes.restarts", node.id()));
+            showInfo(getTranslation("nodes.restarts", node.id()));
         }
     }
 
     @Override
-    public List<Node> look(Operator operator) {
+    public List<Node> fetch(Operator operator) {
         return operator.nodes().list();
     }
 
     @Override
-    public void show(List<Node> seen) {
-        nodes.show(seen);
+    public void show(List<Node> data) {
+        nodes.show(data);
     }
 }

@@ -12,7 +12,9 @@ import io.waystation.webapp.ui.DataGrid;
 
 import java.util.List;
 
-/** What plugins show of themselves, below each other: all of it as text, never as HTML. */
+/**
+ * Displays the status panels that plugins provide. All content is rendered as text, never as HTML.
+ */
 final class PluginPanels extends Div {
 
     private static final long serialVersionUID = 1;
@@ -34,10 +36,10 @@ final class PluginPanels extends Div {
                     new Paragraph(
                             getTranslation(
                                     "plugins.panelProblem",
-                                    ConsoleView.beginning(panel.problem()))));
+                                    ConsoleView.abbreviate(panel.problem()))));
             return;
         }
-        add(new H3(ConsoleView.beginning(panel.title()) + " – " + panel.plugin()));
+        add(new H3(ConsoleView.abbreviate(panel.title()) + " – " + panel.plugin()));
         panel.parts().forEach(part -> add(component(part)));
         if (panel.isCut()) {
             add(new Paragraph(getTranslation("plugins.panelCut")));
@@ -57,7 +59,7 @@ final class PluginPanels extends Div {
             int column = i;
             grid.addColumn(row -> row.get(column)).setHeader(table.header().get(column));
         }
-        ConsoleView.widen(grid);
+        ConsoleView.autoSizeColumns(grid);
         grid.setAllRowsVisible(true);
         grid.setItems(table.rows());
         return grid;

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What was dropped in: its state, what it shows of itself, and a new one by upload. */
+/**
+ * Lists the installed plugins with their state and status panels, and installs uploaded plugins.
+ */
 @Route(value = "plugins", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SYSTEM,
@@ -54,12 +56,12 @@ public final class PluginsView extends ConsoleView {
                 .setTooltipGenerator(Plugin::file);
         grid.addColumn(Plugin::sha256).setHeader("SHA-256").setTooltipGenerator(Plugin::sha256);
         addToBar(button("refresh", this::refresh));
-        action(Plugins.START_PLUGIN, "start-plugin", () -> withChosen(grid, this::start));
-        action(Plugins.STOP_PLUGIN, "stop-plugin", () -> withChosen(grid, this::stop));
-        action(Plugins.REMOVE_PLUGIN, "remove-plugin", () -> withChosen(grid, this::remove));
+        action(Plugins.START_PLUGIN, "start-plugin", () -> withSelected(grid, this::start));
+        action(Plugins.STOP_PLUGIN, "stop-plugin", () -> withSelected(grid, this::stop));
+        action(Plugins.REMOVE_PLUGIN, "remove-plugin", () -> withSelected(grid, this::remove));
         grid.setAllRowsVisible(true);
         add(grid);
-        if (CurrentUser.ifAny() != null && operator().may(Plugins.INSTALL_PLUGIN)) {
+        if (CurrentUser.operatorOrNull() != null && operator().may(Plugins.INSTALL_PLUGIN)) {
             add(upload());
         }
         actions.setId("plugin-actions");
@@ -77,7 +79,9 @@ public final class PluginsView extends ConsoleView {
 
     private Upload upload() {
         Upload upload =
-                new Upload(UploadHandler.inMemory((facts, bytes) -> attempt(() -> ask(bytes))));
+                new Upload(
+                        UploadHandler.inMemory(
+                                (metadata, bytes) -> attempt(() -> confirmInstall(bytes))));
         upload.setId("upload");
         upload.setUploadButton(new Button(getTranslation("plugins.upload")));
         upload.setDropLabel(new Span(getTranslation("plugins.drop")));
@@ -85,8 +89,8 @@ public final class PluginsView extends ConsoleView {
         return upload;
     }
 
-    /** Shows what it is before it is installed. */
-    private void ask(byte[] jar) {
+    /** Shows the details of an uploaded jar and asks for confirmation before installing it. */
+    private void confirmInstall(byte[] jar) {
         PluginFile file = operator().plugins().previewInstall(jar);
         Paragraph sum = new Paragraph("SHA-256 " + file.sha256());
         sum.setId("sha256");
@@ -96,11 +100,11 @@ public final class PluginsView extends ConsoleView {
                         "button.install",
                         () -> {
                             operator().plugins().install(jar);
-                            tell(getTranslation("plugins.installed"));
+                            showInfo(getTranslation("plugins.installed"));
                         });
     }
 
-    private void askForArguments(Offer offer) {
+    private void promptForArguments(Offer offer) {
         Form form = new Form(this, offer.name()).with(new Paragraph(offer.summary()));
         List<TextField> fields =
                 offer.parameters().stream().distinct().map(TextField::new).toList();
@@ -126,7 +130,7 @@ public final class PluginsView extends ConsoleView {
                 offer.name(),
                 service.run(offer.plugin(), offer.name(), arguments, true).result(),
                 () -> {
-                    tell(service.run(offer.plugin(), offer.name(), arguments, false).result());
+                    showInfo(service.run(offer.plugin(), offer.name(), arguments, false).result());
                     refresh();
                 });
     }
@@ -165,7 +169,7 @@ public final class PluginsView extends ConsoleView {
                                     actions.add(
                                             new Button(
                                                     offer.plugin() + ": " + offer.name(),
-                                                    _ -> askForArguments(offer))));
+                                                    _ -> promptForArguments(offer))));
         }
         panels.show(operator().plugins().panels());
     }

@@ -8,7 +8,7 @@ import io.waystation.webapp.ui.Rows;
 
 import java.util.List;
 
-/** The last changes of a broker group's master. */
+/** A grid of a broker group's recent master changes. */
 final class RoleChangeGrid extends DataGrid<RoleChange> {
 
     private static final long serialVersionUID = 1;
@@ -33,7 +33,7 @@ final class RoleChangeGrid extends DataGrid<RoleChange> {
         quantity("history.withoutService", RoleChange::withoutServiceMs, Formats::duration);
         addColumn(change -> orNone(String.join(", ", change.cutOff())))
                 .setHeader(getTranslation("history.cutOff"));
-        ConsoleView.widen(this);
+        ConsoleView.autoSizeColumns(this);
     }
 
     void show(List<RoleChange> changes) {

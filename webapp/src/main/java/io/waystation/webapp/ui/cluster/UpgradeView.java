@@ -56,7 +56,7 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
     }
 
     @Override
-    public State look(Operator operator) {
+    public State fetch(Operator operator) {
         return new State(
                 operator.rollingUpgrades().status(false), operator.upgrades().status(List.of()));
     }
@@ -81,7 +81,10 @@ public final class UpgradeView extends LiveView<UpgradeView.State> {
         finalizeUpgrade.setEnabled(state.levels().needsFinalization());
     }
 
-    /** With nothing to upgrade, it offers a rolling restart of all nodes. */
+    /**
+     * Asks for confirmation to start the upgrade, or a rolling restart of all nodes if none needs
+     * upgrading.
+     */
     private void confirmStart() {
         RollingUpgrades upgrades = operator().rollingUpgrades();
         boolean all = upgrades.status(false).pending().isEmpty();

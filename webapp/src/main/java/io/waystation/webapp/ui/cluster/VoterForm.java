@@ -16,13 +16,13 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * Lets some nodes more vote in the controller, or takes their vote, after a preview.
+ * A dialog that previews and then adds or removes controller voters.
  *
- * @param isOfVoters whether it is about nodes that vote
+ * @param listsVoters true to offer the current voters, false to offer the other nodes
  */
 record VoterForm(
         String action,
-        boolean isOfVoters,
+        boolean listsVoters,
         BiFunction<Voters, List<String>, VoterChange> preview,
         BiConsumer<Voters, List<String>> work) {
 
@@ -37,30 +37,30 @@ record VoterForm(
         nodes.setId("voters");
         nodes.setItems(
                 operator.nodes().list().stream()
-                        .filter(node -> node.voter() == isOfVoters)
+                        .filter(node -> node.voter() == listsVoters)
                         .map(Node::id)
                         .toList());
-        Paragraph told = new Paragraph(view.getTranslation("voters.choose"));
-        told.setId("preview");
-        told.addClassName("narrow");
+        Paragraph previewText = new Paragraph(view.getTranslation("voters.choose"));
+        previewText.setId("preview");
+        previewText.addClassName("narrow");
         nodes.addValueChangeListener(
                 event ->
                         view.attempt(
                                 () ->
-                                        told.setText(
+                                        previewText.setText(
                                                 text(
                                                         view,
                                                         preview.apply(
                                                                 operator.voters(),
                                                                 List.copyOf(event.getValue()))))));
         new Form(view, view.getTranslation("button." + action))
-                .with(nodes, told)
+                .with(nodes, previewText)
                 .open(
                         "button." + action,
                         () -> {
-                            List<String> chosen = List.copyOf(nodes.getValue());
+                            List<String> selected = List.copyOf(nodes.getValue());
                             view.inBackground(
-                                    () -> work.accept(operator.voters(), chosen),
+                                    () -> work.accept(operator.voters(), selected),
                                     view.getTranslation("voters.changed"));
                         });
     }

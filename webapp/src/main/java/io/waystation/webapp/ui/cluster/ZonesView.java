@@ -25,7 +25,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Zones: who stands where, and which topics keep their traffic in them. */
+/**
+ * Shows the zones with their nodes and client networks, and each topic's local-first setting and
+ * zone-local traffic.
+ */
 @Route(value = "zones", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.CLUSTER,
@@ -49,7 +52,7 @@ public final class ZonesView extends ConsoleView {
         zones.addColumn(zone -> list(zone.mastered())).setHeader(getTranslation("zones.mastered"));
         zones.addColumn(zone -> list(zone.networks())).setHeader(getTranslation("zones.networks"));
         addShares(zones, zone -> counted -> counted.zone().equalsIgnoreCase(zone.name()));
-        widen(zones);
+        autoSizeColumns(zones);
         topics.setId("topics");
         topics.addColumn(Topic::name).setHeader(getTranslation("topics.name")).setSortable(true);
         topics.addColumn(topic -> getTranslation(topic.localFirst() ? "yes" : "no"))
@@ -57,29 +60,34 @@ public final class ZonesView extends ConsoleView {
                 .setSortable(true);
         addShares(topics, topic -> counted -> counted.topic().equals(topic.name()));
         addToBar(button("refresh", this::refresh));
-        action(Topics.CHANGE_LOCAL_FIRST, "local-first", () -> withChosen(topics, this::preview));
+        action(Topics.CHANGE_LOCAL_FIRST, "local-first", () -> withSelected(topics, this::preview));
         action(
                 Zones.CHANGE_NETWORKS,
                 "change-networks",
-                () -> withChosen(zones, zone -> new NetworksForm(this, zone).open()));
+                () -> withSelected(zones, zone -> new NetworksForm(this, zone).open()));
         add(zones, new Paragraph(getTranslation("zones.help")), topics);
     }
 
-    /** Columns that say how much of a line's traffic stayed in its zone. */
-    private <T> void addShares(Grid<T> grid, Function<T, Predicate<ZoneTraffic>> ofLine) {
-        grid.addColumn(line -> share(ofLine.apply(line), ZoneTraffic::written))
+    /** Adds columns for the share of a row's writes and reads that stayed within a zone. */
+    private <T> void addShares(Grid<T> grid, Function<T, Predicate<ZoneTraffic>> rowFilter) {
+        grid.addColumn(row -> share(rowFilter.apply(row), ZoneTraffic::written))
                 .setHeader(getTranslation("zones.written"));
-        grid.addColumn(line -> share(ofLine.apply(line), ZoneTraffic::read))
+        grid.addColumn(row -> share(rowFilter.apply(row), ZoneTraffic::read))
                 .setHeader(getTranslation("zones.read"));
     }
 
-    /** In all, and for each zone where there are several. */
-    private String share(Predicate<ZoneTraffic> ofLine, Function<ZoneTraffic, Share> way) {
+    /**
+     * Formats the overall zone-local share, followed by the share of each zone if there are
+     * several.
+     */
+    private String share(Predicate<ZoneTraffic> rowFilter, Function<ZoneTraffic, Share> direction) {
         Map<String, Share> byZone = new TreeMap<>();
         traffic.stream()
-                .filter(ofLine)
-                .filter(counted -> way.apply(counted).all() > 0)
-                .forEach(counted -> byZone.merge(counted.zone(), way.apply(counted), Share::and));
+                .filter(rowFilter)
+                .filter(counted -> direction.apply(counted).all() > 0)
+                .forEach(
+                        counted ->
+                                byZone.merge(counted.zone(), direction.apply(counted), Share::and));
         String all =
                 byZone.values().stream().reduce(Share::and).map(ZonesView::percent).orElse("–");
         return byZone.size() < 2

@@ -25,7 +25,7 @@ import io.waystation.webapp.ui.Status;
 import java.io.File;
 import java.util.List;
 
-/** Backups of this node: a new one, whether one is whole, and the way back to it. */
+/** Lists this node's backups, and creates, verifies and restores them. */
 @Route(value = "backups", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.DATA,
@@ -60,7 +60,7 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         grid.addColumn(BackupRun::folder).setHeader(getTranslation("backups.folder"));
         grid.addColumn(run -> run.failure() + run.warning())
                 .setHeader(getTranslation("backups.failure"));
-        widen(grid);
+        autoSizeColumns(grid);
         action(Backups.CREATE_BACKUP, "create-backup", this::create);
         action(Backups.CHECK_BACKUP, "check-backup", this::check);
         action(Backups.RESTORE_BACKUP, "restore-backup", this::restore);
@@ -91,12 +91,12 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         group.setId("backup-group");
         group.setHelperText(getTranslation("backups.groupHelp", Backups.ALL));
         group.setValue(Backups.ALL);
-        TextField folder = folder("backups.folderHelp");
+        TextField directory = directoryField("backups.folderHelp");
         TextField base = new TextField(getTranslation("backups.base"));
         base.setHelperText(getTranslation("backups.baseHelp"));
         new Form(this, getTranslation("button.create-backup"))
-                .with(group, folder, base)
-                .require(folder)
+                .with(group, directory, base)
+                .require(directory)
                 .check(
                         base,
                         () ->
@@ -110,44 +110,44 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
                                         .backups()
                                         .create(
                                                 group.getValue().strip(),
-                                                folder.getValue().strip(),
+                                                directory.getValue().strip(),
                                                 base.getValue().strip()));
     }
 
-    private TextField folder(String help) {
-        TextField folder = new TextField(getTranslation("backups.folder"));
-        folder.setId("backup-folder");
-        folder.setHelperText(getTranslation(help));
-        return folder;
+    private TextField directoryField(String help) {
+        TextField directory = new TextField(getTranslation("backups.folder"));
+        directory.setId("backup-folder");
+        directory.setHelperText(getTranslation(help));
+        return directory;
     }
 
-    /** Of a backup that is there: the chosen one, at first. */
-    private TextField existing() {
-        TextField folder = folder("backups.existingHelp");
-        runs.chosenIn(grid).ifPresent(run -> folder.setValue(run.folder()));
-        return folder;
+    /** Creates a field for the directory of an existing backup, prefilled from the selected row. */
+    private TextField existingBackupField() {
+        TextField directory = directoryField("backups.existingHelp");
+        runs.selectedIn(grid).ifPresent(run -> directory.setValue(run.folder()));
+        return directory;
     }
 
     private void check() {
-        TextField folder = existing();
+        TextField directory = existingBackupField();
         new Form(this, getTranslation("button.check-backup"))
-                .with(folder)
+                .with(directory)
                 .open(
                         "button.check-backup",
-                        () -> operator().backups().check(folder.getValue().strip()));
+                        () -> operator().backups().check(directory.getValue().strip()));
     }
 
     private void restore() {
-        TextField folder = existing();
+        TextField directory = existingBackupField();
         new Form(this, getTranslation("button.restore-backup"))
-                .with(folder)
+                .with(directory)
                 .open(
                         "button.preview",
                         () ->
                                 restore(
                                         operator()
                                                 .backups()
-                                                .previewRestore(folder.getValue().strip())));
+                                                .previewRestore(directory.getValue().strip())));
     }
 
     private void restore(RestorePlan planned) {
@@ -179,17 +179,17 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
                             operator()
                                     .backups()
                                     .restore(planned.folder(), confirmation.getValue().strip());
-                            RestartScreen.begin(this, "/backups");
+                            RestartScreen.restartNode(this, "/backups");
                         });
     }
 
     @Override
-    public List<BackupRun> look(Operator operator) {
+    public List<BackupRun> fetch(Operator operator) {
         return operator.backups().list().reversed();
     }
 
     @Override
-    public void show(List<BackupRun> seen) {
-        runs.show(seen);
+    public void show(List<BackupRun> data) {
+        runs.show(data);
     }
 }

@@ -14,7 +14,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 
-/** Downloads the messages of a tail in quarantine: what {@code quarantine export} writes. */
+/** Downloads the messages of a quarantined log tail, in the format of {@code quarantine export}. */
 final class QuarantineExport implements DownloadHandler {
 
     private static final long serialVersionUID = 1;
@@ -29,23 +29,24 @@ final class QuarantineExport implements DownloadHandler {
 
     @Override
     public void handleDownloadRequest(DownloadEvent event) throws IOException {
-        // A failure must abort the download. Closing the stream would end it as a complete file.
-        QuarantinedMessages some = operator.quarantines().messages(tail, 0);
+        // The stream is closed only on success, because closing it after a failure would make a
+        // partial download look complete.
+        QuarantinedMessages page = operator.quarantines().messages(tail, 0);
         event.setFileName("messages.jsonl");
         event.setContentType("application/x-ndjson");
         Writer out =
                 new BufferedWriter(
                         new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8));
-        write(some, out);
-        while (some.next() >= 0) {
-            some = operator.quarantines().messages(tail, some.next());
-            write(some, out);
+        write(page, out);
+        while (page.next() >= 0) {
+            page = operator.quarantines().messages(tail, page.next());
+            write(page, out);
         }
         out.close();
     }
 
-    private static void write(QuarantinedMessages some, Writer out) throws IOException {
-        for (QuarantinedMessage message : some.messages()) {
+    private static void write(QuarantinedMessages page, Writer out) throws IOException {
+        for (QuarantinedMessage message : page.messages()) {
             out.write(new String(Json.bytes(message), StandardCharsets.UTF_8));
             out.write('\n');
         }

@@ -54,12 +54,15 @@ public final class QuarantineView extends ConsoleView {
         action(
                 Quarantines.EXPORT_QUARANTINE,
                 "show-messages",
-                () -> withChosen(tails, this::showMessages));
+                () -> withSelected(tails, this::showMessages));
         action(
                 Quarantines.REPUBLISH_QUARANTINE,
                 "republish",
-                () -> withChosen(tails, this::republish));
-        action(Quarantines.REMOVE_QUARANTINE, "remove-tail", () -> withChosen(tails, this::remove));
+                () -> withSelected(tails, this::republish));
+        action(
+                Quarantines.REMOVE_QUARANTINE,
+                "remove-tail",
+                () -> withSelected(tails, this::remove));
         missing.setId("missing-nodes");
         add(new Paragraph(getTranslation("quarantine.help")), missing, tails, messages, detail);
     }
@@ -82,11 +85,11 @@ public final class QuarantineView extends ConsoleView {
         tails.addColumn(QuarantinedTail::cutByTerm).setHeader(getTranslation("quarantine.cutBy"));
         tails.addColumn(tail -> (tail.bytes() + KIB - 1) / KIB)
                 .setHeader(getTranslation("quarantine.size"));
-        widen(tails);
-        // One is always chosen: a click on it again does not take that back.
+        autoSizeColumns(tails);
+        // Keep one row selected: clicking it again must not deselect it.
         ((GridSingleSelectionModel<QuarantinedTail>) tails.getSelectionModel())
                 .setDeselectAllowed(false);
-        tails.asSingleSelect().addValueChangeListener(event -> choose(event.getValue()));
+        tails.asSingleSelect().addValueChangeListener(event -> onSelect(event.getValue()));
     }
 
     private void configureMessages() {
@@ -101,13 +104,13 @@ public final class QuarantineView extends ConsoleView {
                 .setHeader(getTranslation("messages.stored"));
         messages.addColumn(message -> String.join(" ", message.keys()))
                 .setHeader(getTranslation("messages.keys"));
-        messages.addColumn(message -> beginning(message.bodyText().text()))
+        messages.addColumn(message -> abbreviate(message.bodyText().text()))
                 .setHeader(getTranslation("messages.body"));
-        widen(messages);
+        autoSizeColumns(messages);
         messages.asSingleSelect().addValueChangeListener(event -> showDetail(event.getValue()));
     }
 
-    private void choose(@Nullable QuarantinedTail tail) {
+    private void onSelect(@Nullable QuarantinedTail tail) {
         messages.setItems(List.of());
         detail.setText(tail == null ? "" : tail.detail());
         export.setVisible(tail != null && operator().may(Quarantines.EXPORT_QUARANTINE));
@@ -117,10 +120,10 @@ public final class QuarantineView extends ConsoleView {
     }
 
     private void showMessages(QuarantinedTail tail) {
-        QuarantinedMessages some = operator().quarantines().messages(tail.id(), 0);
-        messages.setItems(some.messages());
-        if (some.next() >= 0) {
-            tell(getTranslation("quarantine.first", some.next(), tail.messages()));
+        QuarantinedMessages page = operator().quarantines().messages(tail.id(), 0);
+        messages.setItems(page.messages());
+        if (page.next() >= 0) {
+            showInfo(getTranslation("quarantine.first", page.next(), tail.messages()));
         }
     }
 
@@ -140,7 +143,7 @@ public final class QuarantineView extends ConsoleView {
     }
 
     private void republish(QuarantinedTail tail) {
-        new RepublishDialog(this, tail).begin();
+        new RepublishDialog(this, tail).openWithPreview();
     }
 
     private void remove(QuarantinedTail tail) {
@@ -161,10 +164,10 @@ public final class QuarantineView extends ConsoleView {
         missing.setVisible(!overview.missingNodes().isEmpty());
         missing.setText(
                 getTranslation("quarantine.missing", String.join("; ", overview.missingNodes())));
-        List<QuarantinedTail> kept = overview.entries();
-        tails.setItems(kept);
-        if (!kept.isEmpty()) {
-            tails.select(kept.getFirst());
+        List<QuarantinedTail> entries = overview.entries();
+        tails.setItems(entries);
+        if (!entries.isEmpty()) {
+            tails.select(entries.getFirst());
         }
     }
 }

@@ -19,8 +19,8 @@ import io.waystation.webapp.ui.RowFilter;
 import java.util.concurrent.Future;
 
 /**
- * Says what would become of the messages of a tail, then has them stored again. Both go on while it
- * is open.
+ * A dialog that previews and then republishes the messages of a quarantined log tail. Closing it
+ * stops the running preview or republish.
  */
 final class RepublishDialog extends Dialog {
 
@@ -32,7 +32,7 @@ final class RepublishDialog extends Dialog {
     private final Grid<Count> counts = new DataGrid<>();
     private final Button submit = new Button();
 
-    /** Read by the thread that does it. */
+    /** Set when the dialog closes; the background thread reads it to stop early. */
     private volatile boolean isClosed;
 
     RepublishDialog(ConsoleView view, QuarantinedTail tail) {
@@ -46,7 +46,7 @@ final class RepublishDialog extends Dialog {
         counts.addColumn(Count::messages).setHeader(getTranslation("messages.title"));
         counts.addColumn(count -> getTranslation("republished." + count.result().name()))
                 .setHeader(getTranslation("quarantine.result"));
-        ConsoleView.widen(counts);
+        ConsoleView.autoSizeColumns(counts);
         add(new Paragraph(getTranslation("quarantine.republishHelp")), progress, counts);
         getHeader().add(new RowFilter("dialog-filter", counts));
         setWidth("40rem");
@@ -60,8 +60,8 @@ final class RepublishDialog extends Dialog {
         addDetachListener(event -> isClosed = true);
     }
 
-    /** Opens it with the preview. */
-    void begin() {
+    /** Opens the dialog and starts the preview. */
+    void openWithPreview() {
         open();
         run(true);
     }
@@ -84,10 +84,12 @@ final class RepublishDialog extends Dialog {
     }
 
     private void show(Republished soFar) {
-        boolean isWhole = soFar.next() < 0;
+        boolean isComplete = soFar.next() < 0;
         progress.setValue(
-                isWhole ? progress.getMax() : Math.min(progress.getMax(), (double) soFar.next()));
+                isComplete
+                        ? progress.getMax()
+                        : Math.min(progress.getMax(), (double) soFar.next()));
         counts.setItems(soFar.counts());
-        submit.setEnabled(isWhole);
+        submit.setEnabled(isComplete);
     }
 }

@@ -70,16 +70,16 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     }
 
     @Override
-    public Snapshot look(Operator operator) {
+    public Snapshot fetch(Operator operator) {
         JmsManagement jms = operator.jms();
         return new Snapshot(jms.destinations(), jms.subscriptions(), jms.transactions());
     }
 
     @Override
-    public void show(Snapshot seen) {
-        destinationRows.show(seen.destinations);
-        subscriptionRows.show(seen.subscriptions);
-        transactionRows.show(seen.transactions);
+    public void show(Snapshot snapshot) {
+        destinationRows.show(snapshot.destinations);
+        subscriptionRows.show(snapshot.subscriptions);
+        transactionRows.show(snapshot.transactions);
     }
 
     private void configureDestinations() {
@@ -123,7 +123,7 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         column(subscriptions, "name", JmsSubscription::name);
         column(subscriptions, "clientId", JmsSubscription::clientId);
         column(subscriptions, "durable", each -> getTranslation(each.durable() ? "yes" : "no"));
-        column(subscriptions, "selector", each -> beginning(each.selector()));
+        column(subscriptions, "selector", each -> abbreviate(each.selector()));
         column(subscriptions, "depth", JmsSubscription::depth);
         column(subscriptions, "consumers", JmsSubscription::consumers);
         section(
@@ -133,8 +133,8 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
                         JmsManagement.DELETE_JMS_SUBSCRIPTION,
                         "jms-unsubscribe",
                         () ->
-                                withChosen(
-                                        subscriptionRows.chosenIn(subscriptions),
+                                withSelected(
+                                        subscriptionRows.selectedIn(subscriptions),
                                         this::unsubscribe)));
     }
 
@@ -168,18 +168,18 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
 
     private void withDestination(Consumer<JmsDestination> work) {
         destinationRows
-                .chosenIn(destinations)
+                .selectedIn(destinations)
                 .filter(each -> !each.temporary())
-                .ifPresentOrElse(work, () -> tell(getTranslation("jms.selectDestination")));
+                .ifPresentOrElse(work, () -> showInfo(getTranslation("jms.selectDestination")));
     }
 
     private void withQueue(Consumer<JmsDestination> work) {
         withDestination(
-                chosen -> {
-                    if (chosen.kind() == DestinationKind.QUEUE) {
-                        work.accept(chosen);
+                selected -> {
+                    if (selected.kind() == DestinationKind.QUEUE) {
+                        work.accept(selected);
                     } else {
-                        tell(getTranslation("jms.selectQueue"));
+                        showInfo(getTranslation("jms.selectQueue"));
                     }
                 });
     }
@@ -200,15 +200,15 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
                         () -> operator().jms().put(kind, name.getValue().strip(), Map.of()));
     }
 
-    private void edit(JmsDestination chosen) {
+    private void edit(JmsDestination selected) {
         TextField[] numbers = {
-            field("messagesMax", chosen.messagesMax()),
-            field("bytesMax", chosen.bytesMax()),
-            field("deliveriesMax", chosen.deliveriesMax()),
-            field("redeliveryDelayMs", chosen.redeliveryDelayMs())
+            field("messagesMax", selected.messagesMax()),
+            field("bytesMax", selected.bytesMax()),
+            field("deliveriesMax", selected.deliveriesMax()),
+            field("redeliveryDelayMs", selected.redeliveryDelayMs())
         };
-        TextField topic = field(JmsDestination.ROCKETMQ_TOPIC, chosen.rocketmqTopic());
-        Form form = new Form(this, chosen.name()).with(numbers).with(topic);
+        TextField topic = field(JmsDestination.ROCKETMQ_TOPIC, selected.rocketmqTopic());
+        Form form = new Form(this, selected.name()).with(numbers).with(topic);
         for (TextField field : numbers) {
             form.check(field, () -> number(field) >= 0, "messages.badOffset");
         }
@@ -220,11 +220,11 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
                             .forEach(
                                     each -> settings.put(each.getId().orElseThrow(), number(each)));
                     settings.put(JmsDestination.ROCKETMQ_TOPIC, topic.getValue().strip());
-                    operator().jms().put(chosen.kind(), chosen.name(), settings);
+                    operator().jms().put(selected.kind(), selected.name(), settings);
                 });
     }
 
-    /** Returns -1 if the field does not hold a whole number. */
+    /** Parses a field's value as an integer, or returns -1 if it is not one. */
     private static long number(TextField field) {
         try {
             return Long.parseLong(field.getValue().strip());
@@ -237,11 +237,11 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
         new QueueBrowser(this, queue.name()).open();
     }
 
-    private void purge(JmsDestination chosen) {
+    private void purge(JmsDestination selected) {
         transfer(
                 "button.jms-purge",
-                chosen,
-                (jms, selector) -> jms.purge(chosen.kind(), chosen.name(), selector));
+                selected,
+                (jms, selector) -> jms.purge(selected.kind(), selected.name(), selector));
     }
 
     private void retry(JmsDestination queue) {
@@ -276,21 +276,23 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
                                 inBackground(
                                         () -> count.set(work.applyAsLong(jms, selector.getValue())),
                                         () ->
-                                                tell(
+                                                showInfo(
                                                         getTranslation(
                                                                 "jms.transferred", count.get()))));
     }
 
-    private void delete(JmsDestination chosen) {
+    private void delete(JmsDestination selected) {
         confirmDeletion(
-                chosen.name(),
-                chosen.depth(),
-                () -> operator().jms().delete(chosen.kind(), chosen.name()));
+                selected.name(),
+                selected.depth(),
+                () -> operator().jms().delete(selected.kind(), selected.name()));
     }
 
-    private void unsubscribe(JmsSubscription chosen) {
+    private void unsubscribe(JmsSubscription selected) {
         confirmDeletion(
-                chosen.name(), chosen.depth(), () -> operator().jms().unsubscribe(chosen.id()));
+                selected.name(),
+                selected.depth(),
+                () -> operator().jms().unsubscribe(selected.id()));
     }
 
     private void confirmDeletion(String name, long depth, Runnable deletion) {
@@ -306,17 +308,17 @@ public final class JmsView extends LiveView<JmsView.Snapshot> {
     private Button resolveButton(JmsTransaction.Decision decision) {
         String id = "jms-" + decision.name().toLowerCase(Locale.ROOT);
         Consumer<JmsTransaction> resolve =
-                chosen ->
+                selected ->
                         confirm(
                                 getTranslation("button." + id),
                                 getTranslation("jms.resolveHelp"),
                                 () -> {
-                                    operator().jms().resolve(chosen.xid(), decision);
+                                    operator().jms().resolve(selected.xid(), decision);
                                     refresh();
                                 });
         return action(
                 JmsManagement.RESOLVE_JMS_TRANSACTION,
                 id,
-                () -> withChosen(transactionRows.chosenIn(transactions), resolve));
+                () -> withSelected(transactionRows.selectedIn(transactions), resolve));
     }
 }

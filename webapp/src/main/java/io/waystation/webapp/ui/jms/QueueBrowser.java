@@ -1,6 +1,6 @@
 package io.waystation.webapp.ui.jms;
 
-import static io.waystation.webapp.ui.ConsoleView.beginning;
+import static io.waystation.webapp.ui.ConsoleView.abbreviate;
 
 import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
@@ -11,7 +11,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 
-/** A dialog that pages through the messages of a JMS queue. Needs the session lock. */
+/** A dialog that pages through the messages of a JMS queue. Callers must hold the session lock. */
 final class QueueBrowser {
     private final ConsoleView view;
     private final String queue;
@@ -26,10 +26,10 @@ final class QueueBrowser {
         this.queue = queue;
         nextPage = view.button("next-page", () -> show(appliedSelector, cursor));
         messages.setId("messages");
-        messages.text("jms.id", message -> beginning(message.id()));
+        messages.text("jms.id", message -> abbreviate(message.id()));
         messages.text("jms.destination", JmsMessage::destination);
-        messages.text("jms.properties", message -> beginning(message.properties().toString()));
-        messages.text("jms.body", message -> beginning(message.preview()));
+        messages.text("jms.properties", message -> abbreviate(message.properties().toString()));
+        messages.text("jms.body", message -> abbreviate(message.preview()));
         selector.setId("selector");
         selector.setLabel(view.getTranslation("jms.selector"));
         selector.setHelperText(view.getTranslation("jms.browseHelp"));

@@ -103,7 +103,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
     }
 
     @Override
-    public Data look(Operator operator) {
+    public Data fetch(Operator operator) {
         String group = find(operator).name();
         ConsumerGroups groups = operator.groups();
         return new Data(

@@ -58,7 +58,7 @@ public final class GroupsView extends ConsoleView {
     }
 
     private Runnable onSelected(Consumer<ConsumerGroup> work) {
-        return () -> withChosen(rows.chosenIn(grid), work);
+        return () -> withSelected(rows.selectedIn(grid), work);
     }
 
     private void create() {

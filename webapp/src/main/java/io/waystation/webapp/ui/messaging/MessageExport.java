@@ -20,6 +20,8 @@ final class MessageExport implements DownloadHandler {
     private final transient Consumer<Consumer<FoundMessage>> source;
 
     /**
+     * Creates a download handler.
+     *
      * @param source passes each message to the given sink
      */
     MessageExport(Consumer<Consumer<FoundMessage>> source) {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a message, or changes a copy of one before it is sent. */
+/** A dialog for composing a message, or for editing a copy of a message before it is resent. */
 final class MessageForm {
 
     private final ConsoleView view;
@@ -28,8 +28,11 @@ final class MessageForm {
     private final boolean isCopy;
 
     /**
-     * @param draft what is there at first
-     * @param original text of a copy's body; changed only if another is written
+     * Creates the form.
+     *
+     * @param draft the initial field values
+     * @param original the body text of the copied message; the original body is sent unless the
+     *     user edits this text
      */
     MessageForm(ConsoleView view, MessageDraft draft, String original) {
         this.view = view;
@@ -51,18 +54,21 @@ final class MessageForm {
         body.setLabel(view.getTranslation("messages.body"));
         body.setMaxHeight("12rem");
         body.setValue(original);
-        // As the browser gives it back.
+        // Read the value back from the field, so that it compares equal if the user does not edit
+        // it.
         this.original = body.getValue();
     }
 
-    /** Without the body: what is not text cannot be changed as text. */
+    /** Hides the body field, for a binary body that cannot be edited as text. */
     MessageForm withoutBody() {
         body.setVisible(false);
         return this;
     }
 
     /**
-     * @param send gives the new message's id
+     * Opens the dialog.
+     *
+     * @param send sends the draft and returns the new message's id
      */
     void open(String title, Function<MessageDraft, String> send) {
         FormLayout names = new FormLayout(topic, keys, tag);
@@ -87,7 +93,9 @@ final class MessageForm {
                         "messages.propertiesHelp")
                 .open(
                         "button.send",
-                        () -> view.tell(view.getTranslation("messages.sent", send.apply(draft()))));
+                        () ->
+                                view.showInfo(
+                                        view.getTranslation("messages.sent", send.apply(draft()))));
     }
 
     static String lines(Map<String, String> properties) {
@@ -97,17 +105,17 @@ final class MessageForm {
     }
 
     private MessageDraft draft() {
-        boolean isAsItWas = isCopy && body.getValue().equals(original);
+        boolean isBodyUnchanged = isCopy && body.getValue().equals(original);
         return new MessageDraft(
                 topic.getValue().strip(),
                 tag.getValue().strip(),
                 Stream.of(keys.getValue().split(" ")).filter(key -> !key.isEmpty()).toList(),
                 properties(),
-                isAsItWas ? null : body.getValue());
+                isBodyUnchanged ? null : body.getValue());
     }
 
     private Map<String, String> properties() {
-        Map<String, String> own = new TreeMap<>();
+        Map<String, String> parsed = new TreeMap<>();
         properties
                 .getValue()
                 .lines()
@@ -116,8 +124,9 @@ final class MessageForm {
                         line -> {
                             int at = line.indexOf('=');
 
-                            own.put(line.substring(0, at).strip(), line.substring(at + 1).strip());
+                            parsed.put(
+                                    line.substring(0, at).strip(), line.substring(at + 1).strip());
                         });
-        return own;
+        return parsed;
     }
 }

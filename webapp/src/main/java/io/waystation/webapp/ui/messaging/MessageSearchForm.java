@@ -21,7 +21,9 @@ import java.util.Optional;
 final class MessageSearchForm extends Div {
     private static final long serialVersionUID = 1;
 
-    /** A scan in one of two directions, or an index lookup. */
+    /**
+     * The search mode: a scan from the newest or oldest message, or an index lookup by key or id.
+     */
     enum Mode {
         NEWEST,
         OLDEST,
@@ -93,13 +95,13 @@ final class MessageSearchForm extends Div {
                         .toList());
     }
 
-    /** Loads the topics and, if one is given, searches it. */
+    /** Loads the list of topics, and searches the initial topic if one is given. */
     void open(Operator operator, Optional<String> initialTopic) {
         topic.load(operator);
         initialTopic.ifPresent(topic::setValue);
     }
 
-    /** Marks invalid fields and returns whether there are none. */
+    /** Marks the invalid fields, and returns true if all are valid. */
     boolean validate() {
         topic.setInvalid(topic().isEmpty());
         text.setInvalid(!isScan() && text().isEmpty());
@@ -112,7 +114,10 @@ final class MessageSearchForm extends Div {
         return !topic.isInvalid() && !text.isInvalid() && !(isScan() && isRangeInvalid);
     }
 
-    /** Accepts an offset copied from a grid, with its thousands separators. */
+    /**
+     * Returns the offset without thousands separators, so that a value copied from a grid is
+     * accepted.
+     */
     private String offsetDigits() {
         return offset.getValue().strip().replace(",", "");
     }

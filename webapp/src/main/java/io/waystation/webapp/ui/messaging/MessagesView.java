@@ -55,7 +55,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private static final long serialVersionUID = 1;
     private static final int PAGE_SIZE = 50;
 
-    /** Where a page starts, and how many messages the pages before it cover. */
+    /** A page's start cursor, and the number of messages scanned for the preceding pages. */
     private record Position(String cursor, long scanned) {}
 
     private final MessageSearchForm form = new MessageSearchForm(this, this::search);
@@ -73,7 +73,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private int pageIndex;
     private String topic = "";
 
-    /** The scan on display; null after an index lookup. */
+    /** The scan whose results are displayed; null after an index lookup. */
     private transient volatile MessageBrowser.@Nullable Selection selection;
 
     private volatile boolean isTailing;
@@ -91,7 +91,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                 Messages.SEE_MESSAGES,
                 "trace-message",
                 () ->
-                        withChosen(
+                        withSelected(
                                 grid,
                                 row ->
                                         pane.showTrace(
@@ -99,7 +99,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
         action(
                 Messages.RESEND_MESSAGE,
                 "resend-message",
-                () -> withChosen(grid, row -> resend(load(row))));
+                () -> withSelected(grid, row -> resend(load(row))));
         resendAll = action(Messages.RESEND_MESSAGE, "resend-all", this::resendAll);
         configureGrid();
         Div results = new Div(grid, pane);
@@ -327,7 +327,7 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private void confirmResend(
             String questionKey, String helpKey, long total, Consumer<BulkResend.Progress> resend) {
         if (total == 0) {
-            tell(getTranslation("messages.nothingPending"));
+            showInfo(getTranslation("messages.nothingPending"));
         } else {
             confirm(
                     getTranslation(questionKey, total),

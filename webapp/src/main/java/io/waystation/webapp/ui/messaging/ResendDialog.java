@@ -23,6 +23,8 @@ final class ResendDialog extends Dialog {
     private volatile boolean stopped;
 
     /**
+     * Creates the dialog.
+     *
      * @param total the number of messages to scan
      */
     ResendDialog(long total) {
@@ -72,7 +74,7 @@ final class ResendDialog extends Dialog {
         status.setText(outcome);
         close.setText(getTranslation("button.close"));
         if (stopped) {
-            view.tell(outcome);
+            view.showInfo(outcome);
         }
         view.attempt(view::refresh);
     }

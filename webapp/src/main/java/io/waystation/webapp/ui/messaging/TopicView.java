@@ -77,7 +77,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
     }
 
     @Override
-    public Data look(Operator operator) {
+    public Data fetch(Operator operator) {
         String topic = operator.topics().find(name()).orElseThrow(this::notFound).name();
         return new Data(
                 operator.topics().loads(List.of(topic)).getOrDefault(topic, Load.UNKNOWN),

@@ -19,7 +19,7 @@ import io.waystation.webapp.ui.Rows;
 
 import org.jspecify.annotations.Nullable;
 
-/** Topics of the cluster. */
+/** Lists, creates, changes and deletes topics. */
 @Route(value = "topics", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.MESSAGING,
@@ -47,8 +47,8 @@ public final class TopicsView extends ConsoleView {
         traffic.addColumns("topics.messages", "topics.perSecond");
         grid.number("topics.readQueues", topic -> (long) topic.readQueues());
         grid.number("topics.writeQueues", topic -> (long) topic.writeQueues());
-        grid.text("topics.readable", topic -> yes(topic.readable()));
-        grid.text("topics.writable", topic -> yes(topic.writable()));
+        grid.text("topics.readable", topic -> yesOrNo(topic.readable()));
+        grid.text("topics.writable", topic -> yesOrNo(topic.writable()));
         all.addValueChangeListener(event -> attempt(this::refresh));
         addToBar(all);
         action(Topics.CREATE_TOPIC, "create-topic", () -> edit(null))
@@ -56,19 +56,19 @@ public final class TopicsView extends ConsoleView {
         action(
                 Topics.CHANGE_TOPIC,
                 "change-topic",
-                () -> withChosen(rows.chosenIn(grid), this::edit));
+                () -> withSelected(rows.selectedIn(grid), this::edit));
         action(
                 Topics.DELETE_TOPIC,
                 "delete-topic",
-                () -> withChosen(rows.chosenIn(grid), this::delete));
+                () -> withSelected(rows.selectedIn(grid), this::delete));
         add(grid);
     }
 
-    private String yes(boolean is) {
-        return getTranslation(is ? "yes" : "no");
+    private String yesOrNo(boolean value) {
+        return getTranslation(value ? "yes" : "no");
     }
 
-    private void edit(@Nullable Topic seen) {
+    private void edit(@Nullable Topic current) {
         TextField name = new TextField(getTranslation("topics.name"));
         name.setId("topic-name");
         IntegerField queues = new IntegerField(getTranslation("topics.queues"));
@@ -77,15 +77,18 @@ public final class TopicsView extends ConsoleView {
         Checkbox writable = new Checkbox(getTranslation("topics.writable"), true);
         Checkbox localFirst = new Checkbox(getTranslation("topics.localFirst"));
         queues.setValue(QUEUES);
-        if (seen != null) {
-            name.setValue(seen.name());
+        if (current != null) {
+            name.setValue(current.name());
             name.setReadOnly(true);
-            queues.setValue(seen.writeQueues());
-            readable.setValue(seen.readable());
-            writable.setValue(seen.writable());
-            localFirst.setValue(seen.localFirst());
+            queues.setValue(current.writeQueues());
+            readable.setValue(current.readable());
+            writable.setValue(current.writable());
+            localFirst.setValue(current.localFirst());
         }
-        new Form(this, getTranslation(seen == null ? "button.create-topic" : "button.change-topic"))
+        new Form(
+                        this,
+                        getTranslation(
+                                current == null ? "button.create-topic" : "button.change-topic"))
                 .with(name, queues, readable, writable, localFirst)
                 .check(
                         name,
@@ -94,26 +97,26 @@ public final class TopicsView extends ConsoleView {
                         Topic.NAME_CHARS_MAX)
                 .check(
                         name,
-                        () -> seen != null || rows.find(name.getValue().strip()).isEmpty(),
+                        () -> current != null || rows.find(name.getValue().strip()).isEmpty(),
                         "field.exists")
                 .requireRange(queues, 1, Topics.QUEUES_MAX)
                 .open(
                         "button.save",
                         () -> {
                             int count = queues.getOptionalValue().orElse(0);
-                            Topic wanted =
+                            Topic desired =
                                     new Topic(
                                             name.getValue().strip(),
                                             count,
                                             count,
                                             readable.getValue(),
                                             writable.getValue(),
-                                            seen != null && seen.ordered(),
+                                            current != null && current.ordered(),
                                             localFirst.getValue());
-                            if (seen == null) {
-                                operator().topics().create(wanted);
+                            if (current == null) {
+                                operator().topics().create(desired);
                             } else {
-                                operator().topics().change(seen, wanted);
+                                operator().topics().change(current, desired);
                             }
                         });
     }

@@ -42,7 +42,7 @@ final class TrafficColumns<T> implements DataGenerator<T> {
     private final transient Map<String, T> visible = new ConcurrentHashMap<>();
     private final transient Map<String, Load> loads = new HashMap<>();
 
-    // Used only by the ticker task.
+    // Only the ticker task uses the next two fields.
     private transient Set<String> polled = Set.of();
     private long polledNs;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What an operator should look at, and since when; nothing is seen while there is nothing. */
+/** Lists the active alarms with their start times. Hidden while there are none. */
 final class AlarmList extends Div {
 
     private static final long serialVersionUID = 1;
@@ -26,10 +26,13 @@ final class AlarmList extends Div {
     }
 
     /**
-     * @param remedy the button that an alarm offers, if any
+     * Displays the alarms.
+     *
+     * @param remedy returns the button for an alarm's corrective action, if it has one
      */
     void show(List<Alarm> alarms, Function<Alarm, Optional<Button>> remedy) {
-        // A click on a button that has just been replaced would be lost.
+        // Skip redrawing an unchanged list, because a click on a just-replaced button would be
+        // lost.
         if (alarms.equals(shown)) {
             return;
         }
@@ -40,7 +43,7 @@ final class AlarmList extends Div {
     }
 
     private Div line(Alarm alarm, Function<Alarm, Optional<Button>> remedy) {
-        Span what =
+        Span description =
                 new Span(
                         getTranslation(
                                 "alarm." + alarm.kind(),
@@ -50,13 +53,13 @@ final class AlarmList extends Div {
         if (!alarm.detail().isEmpty()) {
             Div detail = new Div(alarm.detail());
             detail.addClassName("label");
-            what.add(detail);
+            description.add(detail);
         }
-        remedy.apply(alarm).ifPresent(what::add);
+        remedy.apply(alarm).ifPresent(description::add);
         String since = Formats.time(alarm.sinceMs());
         Span when = new Span(getTranslation("alarm.since", since));
         when.addClassName("label");
         when.getStyle().set("white-space", "nowrap");
-        return new Div(what, when);
+        return new Div(description, when);
     }
 }

@@ -29,7 +29,7 @@ public final class ChartsView extends LiveView<Charts.Data> {
     }
 
     @Override
-    public Charts.Data look(Operator operator) {
+    public Charts.Data fetch(Operator operator) {
         return charts.load(operator);
     }
 

@@ -3,12 +3,15 @@ package io.waystation.webapp.ui.monitoring;
 import io.waystation.management.resilience.ResilienceReport;
 import io.waystation.webapp.ui.Status;
 
-/** The overview's verdict, which combines current availability with the resilience check. */
+/**
+ * The cluster health shown on the overview page, which combines current availability with the
+ * resilience check.
+ */
 enum Health {
     UNKNOWN(Status.NEUTRAL),
     CRITICAL(Status.ERROR),
     DEGRADED(Status.WARNING),
-    /** Everything runs; the resilience check has no result yet. */
+    /** All nodes and groups are available, but the resilience check has no result yet. */
     RUNNING(Status.NEUTRAL),
     AT_RISK(Status.WARNING),
     ONE_NODE(Status.OK),
@@ -21,7 +24,7 @@ enum Health {
         this.status = status;
     }
 
-    /** Returns the verdict for a cluster in which everything runs. */
+    /** Returns the health of a fully available cluster from its resilience report. */
     static Health of(ResilienceReport report) {
         if (report.nodes() == 1) {
             return ONE_NODE;

@@ -22,7 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The log of this node as it is written, and what its threads do. */
+/** Tails this node's log, and offers downloads of the log files and a thread dump. */
 @Route(value = "log", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SYSTEM,
@@ -38,8 +38,8 @@ public final class LogView extends LiveView<String> {
     private final Select<String> file = new Select<>();
     private final Pre log = new Pre();
 
-    /** What is filtered by; read by the thread that looks. */
-    private volatile String words = "";
+    /** The current filter text, which the polling thread reads. */
+    private volatile String filterText = "";
 
     public LogView() {
         super("log.title");
@@ -50,13 +50,13 @@ public final class LogView extends LiveView<String> {
         filter.setValueChangeMode(ValueChangeMode.LAZY);
         filter.addValueChangeListener(
                 event -> {
-                    words = event.getValue();
+                    filterText = event.getValue();
                     attempt(this::refresh);
                 });
         file.setId("log-file");
         file.setAriaLabel(getTranslation("plugins.file"));
         addToBar(filter);
-        Operator operator = CurrentUser.ifAny();
+        Operator operator = CurrentUser.operatorOrNull();
         if (operator != null) {
             attempt(() -> chooseFile(operator));
         }
@@ -101,14 +101,14 @@ public final class LogView extends LiveView<String> {
     }
 
     @Override
-    public String look(Operator operator) {
-        return operator.diagnosis().tail(words);
+    public String fetch(Operator operator) {
+        return operator.diagnosis().tail(filterText);
     }
 
     @Override
-    public void show(String seen) {
-        if (!seen.equals(log.getText())) {
-            log.setText(seen);
+    public void show(String text) {
+        if (!text.equals(log.getText())) {
+            log.setText(text);
         }
     }
 }

@@ -90,8 +90,8 @@ public final class OverviewView extends LiveView<List<Runnable>> {
         };
     }
 
-    private Optional<Button> offer(Action action, String id, Runnable pressed) {
-        return operator().may(action) ? Optional.of(button(id, pressed)) : Optional.empty();
+    private Optional<Button> offer(Action action, String id, Runnable onClick) {
+        return operator().may(action) ? Optional.of(button(id, onClick)) : Optional.empty();
     }
 
     private void releaseSpace(String group) {
@@ -130,7 +130,7 @@ public final class OverviewView extends LiveView<List<Runnable>> {
      * are still shown when the cluster is unreachable.
      */
     @Override
-    public List<Runnable> look(Operator operator) {
+    public List<Runnable> fetch(Operator operator) {
         List<Runnable> updates = new ArrayList<>();
         List<Alarm> active = operator.alarms().list();
         updates.add(() -> alarms.show(active, this::remedy));
@@ -148,17 +148,20 @@ public final class OverviewView extends LiveView<List<Runnable>> {
             updates.add(update(RecentEvents.load(operator, groups), events::show));
             updates.add(update(LaggingGroups.load(operator), lagging::show));
         } catch (ManagementException e) {
-            updates.add(() -> tellProblem(e));
+            updates.add(() -> showProblem(e));
         }
         return updates;
     }
 
-    /** A failed site link must not hide the local topology. */
+    /**
+     * Returns the site links. On failure, queues an error message and returns none, so that the
+     * local topology is still shown.
+     */
     private List<Sites.Link> siteLinks(Operator operator, List<Runnable> updates) {
         try {
             return operator.sites().isLinked() ? operator.sites().status() : List.of();
         } catch (ManagementException e) {
-            updates.add(() -> tellProblem(e));
+            updates.add(() -> showProblem(e));
             return List.of();
         }
     }

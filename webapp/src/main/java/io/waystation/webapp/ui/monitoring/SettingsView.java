@@ -22,7 +22,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** What is set for the consoles of all nodes: when there is an alarm, and who is told of it. */
+/**
+ * Edits the cluster-wide console settings: alarm thresholds, notification receivers and master
+ * balancing.
+ */
 @Route(value = "settings", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SYSTEM,
@@ -39,8 +42,8 @@ public final class SettingsView extends ConsoleView {
     private final FormLayout receivers = new FormLayout();
     private final FormLayout masters = new FormLayout();
 
-    /** What was there when the operator looked. */
-    private Map<Setting, String> seen = Map.of();
+    /** The settings as last loaded, against which changes are detected. */
+    private Map<Setting, String> loaded = Map.of();
 
     public SettingsView() {
         super("settings.title");
@@ -79,7 +82,7 @@ public final class SettingsView extends ConsoleView {
         return field;
     }
 
-    /** Not for the console's own password, which browsers know. */
+    /** Creates a password field that browsers do not autofill with the saved console password. */
     private static PasswordField secret() {
         PasswordField field = new PasswordField();
         field.setAutocomplete(Autocomplete.NEW_PASSWORD);
@@ -87,22 +90,22 @@ public final class SettingsView extends ConsoleView {
     }
 
     private void save() {
-        Map<Setting, String> wanted = new EnumMap<>(Setting.class);
-        fields.forEach((setting, field) -> wanted.put(setting, field.getValue().strip()));
-        wanted.forEach(this::validate);
+        Map<Setting, String> desired = new EnumMap<>(Setting.class);
+        fields.forEach((setting, field) -> desired.put(setting, field.getValue().strip()));
+        desired.forEach(this::validate);
         if (fields.values().stream().anyMatch(TextFieldBase::isInvalid)) {
-            tell(getTranslation("settings.invalid"));
+            showInfo(getTranslation("settings.invalid"));
             return;
         }
-        operator().settings().change(seen, wanted);
-        tell(getTranslation("settings.saved"));
+        operator().settings().change(loaded, desired);
+        showInfo(getTranslation("settings.saved"));
         refresh();
     }
 
     private void validate(Setting setting, String text) {
         TextFieldBase<?, String> field = Objects.requireNonNull(fields.get(setting));
         field.setInvalid(false);
-        if (!text.equals(seen.get(setting))) {
+        if (!text.equals(loaded.get(setting))) {
             attempt(
                     () -> operator().settings().validate(setting, text),
                     e -> ErrorMessages.show(field, ErrorMessages.text(this, e)));
@@ -110,12 +113,13 @@ public final class SettingsView extends ConsoleView {
     }
 
     private void test() {
-        inBackground(operator().alarms()::tellTest, () -> tell(getTranslation("settings.tested")));
+        inBackground(
+                operator().alarms()::tellTest, () -> showInfo(getTranslation("settings.tested")));
     }
 
     @Override
     public void refresh() {
-        seen = operator().settings().read();
-        fields.forEach((setting, field) -> field.setValue(seen.getOrDefault(setting, "")));
+        loaded = operator().settings().read();
+        fields.forEach((setting, field) -> field.setValue(loaded.getOrDefault(setting, "")));
     }
 }

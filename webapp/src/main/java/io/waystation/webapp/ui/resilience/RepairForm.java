@@ -15,7 +15,9 @@ import io.waystation.webapp.ui.Form;
 
 /** The dialog that previews and applies a repair. */
 final class RepairForm {
-    /** Each request takes up to 20 seconds: about an hour in all. */
+    /**
+     * Maximum number of repair requests. Each takes up to 20 seconds, so this allows about an hour.
+     */
     private static final int REQUESTS_MAX = 180;
 
     private final ConsoleView view;

@@ -40,7 +40,10 @@ final class ReportView extends Details {
         add(findings);
     }
 
-    /** A single node or zone is a decision, not a fault. */
+    /**
+     * Creates the badge for one failure domain. A cluster with a single node or zone gets a neutral
+     * badge, because that is a deployment choice and not a fault.
+     */
     private Span verdict(String domain, boolean survives, int count) {
         Status failed = count > 1 ? Status.WARNING : Status.NEUTRAL;
         return (survives ? Status.OK : failed)

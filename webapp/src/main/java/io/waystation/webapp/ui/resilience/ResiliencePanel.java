@@ -37,7 +37,9 @@ public final class ResiliencePanel extends HorizontalLayout {
     private transient AtomicBoolean isPolling = new AtomicBoolean();
 
     /**
-     * @param nodesMin the panel is hidden in a cluster with fewer nodes
+     * Creates the panel.
+     *
+     * @param nodesMin the cluster size below which the panel is hidden
      */
     public ResiliencePanel(ConsoleView view, int nodesMin) {
         this.nodesMin = nodesMin;
@@ -59,13 +61,14 @@ public final class ResiliencePanel extends HorizontalLayout {
 
     @Override
     protected void onAttach(AttachEvent event) {
-        Operator operator = CurrentUser.ifAny();
+        Operator operator = CurrentUser.operatorOrNull();
         if (operator != null) {
             UI ui = event.getUI();
-            AtomicBoolean isWanted = new AtomicBoolean(true);
-            isPolling = isWanted;
-            // Not on the shared ticker: a frozen node delays a check by seconds.
-            Thread.startVirtualThread(() -> poll(ui, operator, isWanted));
+            AtomicBoolean isActive = new AtomicBoolean(true);
+            isPolling = isActive;
+            // Use a separate thread instead of the shared ticker, because a frozen node delays a
+            // check by seconds.
+            Thread.startVirtualThread(() -> poll(ui, operator, isActive));
         }
     }
 
@@ -74,16 +77,17 @@ public final class ResiliencePanel extends HorizontalLayout {
         isPolling.set(false);
     }
 
-    private void poll(UI ui, Operator operator, AtomicBoolean isWanted) {
+    private void poll(UI ui, Operator operator, AtomicBoolean isActive) {
         try {
-            while (isWanted.get()) {
+            while (isActive.get()) {
                 ResilienceReport result = operator.resilience().check();
                 boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER);
                 Future<?> unused = ui.access(() -> show(result, mayRepair));
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         } catch (ManagementException | UIDetachedException sessionEnded) {
-            // The check reports cluster failures as findings, so only the session can have failed.
+            // The session has ended, so stop polling. The check reports cluster failures as
+            // findings and does not throw them.
         }
     }
 

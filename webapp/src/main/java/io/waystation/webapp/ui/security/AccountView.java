@@ -12,29 +12,29 @@ import io.waystation.webapp.ui.MainLayout;
 
 import java.util.stream.Stream;
 
-/** One's own account: the password. */
+/** Shows the signed-in user's account and changes its password. */
 @Route(value = "account", layout = MainLayout.class)
 public final class AccountView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private final Paragraph who = new Paragraph();
+    private final Paragraph identity = new Paragraph();
     private final PasswordField old = field("old-password", "account.old");
     private final PasswordField password = field("new-password", "account.new");
-    private final PasswordField again = field("again", "setup.again");
+    private final PasswordField confirmation = field("again", "setup.again");
 
     public AccountView() {
         super("account.title");
         old.setAutocomplete(Autocomplete.CURRENT_PASSWORD);
         password.setAutocomplete(Autocomplete.NEW_PASSWORD);
-        again.setAutocomplete(Autocomplete.NEW_PASSWORD);
+        confirmation.setAutocomplete(Autocomplete.NEW_PASSWORD);
         password.setHelperText(getTranslation("setup.passwordHelp"));
         VerticalLayout fields =
                 new VerticalLayout(
-                        who,
+                        identity,
                         old,
                         password,
-                        again,
+                        confirmation,
                         new Paragraph(getTranslation("account.help")),
                         button("change-password", () -> attemptIn(this, this::change)));
         fields.addClassName("narrow");
@@ -50,21 +50,21 @@ public final class AccountView extends ConsoleView {
     }
 
     private void change() {
-        Stream.of(old, password, again).forEach(field -> field.setInvalid(false));
-        if (!password.getValue().equals(again.getValue())) {
-            ErrorMessages.show(again, getTranslation("setup.different"));
+        Stream.of(old, password, confirmation).forEach(field -> field.setInvalid(false));
+        if (!password.getValue().equals(confirmation.getValue())) {
+            ErrorMessages.show(confirmation, getTranslation("setup.different"));
             return;
         }
         operator().changePassword(old.getValue(), password.getValue());
-        tell(getTranslation("account.changed"));
+        showInfo(getTranslation("account.changed"));
         refresh();
     }
 
     @Override
     public void refresh() {
-        who.setText(operator().name() + " · " + getTranslation("role." + operator().role()));
+        identity.setText(operator().name() + " · " + getTranslation("role." + operator().role()));
         old.clear();
         password.clear();
-        again.clear();
+        confirmation.clear();
     }
 }

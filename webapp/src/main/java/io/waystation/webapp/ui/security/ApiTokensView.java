@@ -41,7 +41,7 @@ public final class ApiTokensView extends ConsoleView {
         grid.addColumn(token -> Formats.time(token.createdMs()))
                 .setHeader(getTranslation("tokens.created"));
         action(ApiTokens.CREATE_API_TOKEN, "create-token", this::create);
-        action(ApiTokens.REVOKE_API_TOKEN, "revoke-token", () -> withChosen(grid, this::revoke));
+        action(ApiTokens.REVOKE_API_TOKEN, "revoke-token", () -> withSelected(grid, this::revoke));
         add(grid);
     }
 

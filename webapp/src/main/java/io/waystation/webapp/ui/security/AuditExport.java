@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Downloads the audit log, record by record as it is read. */
+/** Streams the audit log as a download, one record at a time. */
 final class AuditExport implements DownloadHandler {
 
     private static final long serialVersionUID = 1;
@@ -27,19 +27,19 @@ final class AuditExport implements DownloadHandler {
     private static final String COLUMNS =
             "number,at,who,from,action,target,before,after,result,previousHash,hash,log\n";
 
-    /** How a line is written. */
+    /** The file format of the export. */
     enum Format {
         CSV("csv", "text/csv", COLUMNS),
         JSON_LINES("jsonl", "application/x-ndjson", "");
 
         private final String extension;
         private final String type;
-        private final String head;
+        private final String header;
 
-        Format(String extension, String type, String head) {
+        Format(String extension, String type, String header) {
             this.extension = extension;
             this.type = type;
-            this.head = head;
+            this.header = header;
         }
 
         private String line(AuditRecord record) {
@@ -52,15 +52,17 @@ final class AuditExport implements DownloadHandler {
 
     private final Format format;
     private final transient Operator operator;
-    private final transient Supplier<String> words;
+    private final transient Supplier<String> filter;
 
     /**
-     * @param words what has to occur in a record, at the time of the download
+     * Creates a download handler.
+     *
+     * @param filter supplies the text that records must match, evaluated when the download starts
      */
-    AuditExport(Format format, Operator operator, Supplier<String> words) {
+    AuditExport(Format format, Operator operator, Supplier<String> filter) {
         this.format = format;
         this.operator = operator;
-        this.words = words;
+        this.filter = filter;
     }
 
     @Override
@@ -70,8 +72,8 @@ final class AuditExport implements DownloadHandler {
         try (Writer out =
                 new BufferedWriter(
                         new OutputStreamWriter(event.getOutputStream(), StandardCharsets.UTF_8))) {
-            out.write(format.head);
-            operator.audit().export(words.get(), record -> write(out, format.line(record)));
+            out.write(format.header);
+            operator.audit().export(filter.get(), record -> write(out, format.line(record)));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -107,7 +109,10 @@ final class AuditExport implements DownloadHandler {
                 .collect(Collectors.joining(","));
     }
 
-    /** What a spreadsheet would take for a formula is made a text: anybody can try to sign in. */
+    /**
+     * Quotes a CSV cell and neutralizes spreadsheet formulas. Records contain untrusted text, such
+     * as the user names of failed sign-ins.
+     */
     private static String cell(String text) {
         boolean isFormula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;
         return '"' + (isFormula ? "'" : "") + text.replace("\"", "\"\"") + '"';

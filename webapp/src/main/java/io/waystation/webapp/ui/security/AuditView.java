@@ -22,7 +22,7 @@ import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 
-/** Who did what, at all nodes. */
+/** Shows the audit log of all nodes. */
 @Route(value = "audit", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SECURITY,
@@ -37,8 +37,8 @@ public final class AuditView extends ConsoleView {
     private final Grid<AuditRecord> grid = new Grid<>();
     private final TextField filter = new TextField();
 
-    /** What is filtered by; a download asks for it in a thread of its own. */
-    private volatile String words = "";
+    /** The current filter text, which the download thread reads. */
+    private volatile String filterText = "";
 
     public AuditView() {
         super("audit.title");
@@ -65,7 +65,10 @@ public final class AuditView extends ConsoleView {
         add(grid);
     }
 
-    /** Columns share the page width; the tooltip shows a long value in full. */
+    /**
+     * Adds a sortable column. Columns share the page width, and a tooltip shows long values in
+     * full.
+     */
     private Grid.Column<AuditRecord> column(
             String headerKey,
             Field field,
@@ -83,15 +86,15 @@ public final class AuditView extends ConsoleView {
         Anchor link = new Anchor();
         link.setId(id);
         link.setText(getTranslation("button." + id));
-        Operator operator = CurrentUser.ifAny();
+        Operator operator = CurrentUser.operatorOrNull();
         if (operator != null) {
-            link.setHref(new AuditExport(format, operator, () -> words));
+            link.setHref(new AuditExport(format, operator, () -> filterText));
         }
         return link;
     }
 
     private void check() {
-        tell(
+        showInfo(
                 operator()
                         .audit()
                         .firstBroken()
@@ -107,9 +110,9 @@ public final class AuditView extends ConsoleView {
     @Override
     public void refresh() {
         String filtered = filter.getValue();
-        words = filtered;
+        filterText = filtered;
         AuditLog audit = operator().audit();
-        // What is written from here on does not move the pages.
+        // Fix the end time so that new records do not shift the pages.
         long nowMs = System.currentTimeMillis();
         grid.setItems(
                 query ->

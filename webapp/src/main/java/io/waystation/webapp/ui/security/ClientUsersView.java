@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Who sends and receives, with which keys, and what they may do. */
+/** Manages client users, their keys and permissions, and access control. */
 @Route(value = "client-users", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SECURITY,
@@ -36,9 +36,9 @@ public final class ClientUsersView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    private static final List<String> OF_TOPICS = List.of("PUB|SUB", "PUB", "SUB", "DENY");
-    private static final List<String> OF_GROUPS = List.of("SUB", "DENY");
-    private static final ClientUser NOBODY = new ClientUser("", false, Map.of(), Map.of());
+    private static final List<String> TOPIC_PERMISSIONS = List.of("PUB|SUB", "PUB", "SUB", "DENY");
+    private static final List<String> GROUP_PERMISSIONS = List.of("SUB", "DENY");
+    private static final ClientUser BLANK_USER = new ClientUser("", false, Map.of(), Map.of());
 
     private final Paragraph state = new Paragraph();
     private final DataGrid<ClientUser> users = new DataGrid<>();
@@ -61,17 +61,17 @@ public final class ClientUsersView extends ConsoleView {
         clients.addColumn(SeenClient::address).setHeader(getTranslation("clientUsers.address"));
         clients.addColumn(SeenClient::accessKey).setHeader(getTranslation("clientUsers.accessKey"));
         clients.addColumn(SeenClient::refusal).setHeader(getTranslation("clientUsers.refusal"));
-        widen(clients);
+        autoSizeColumns(clients);
         addToBar(button("refresh", this::refresh));
         action(ClientUsers.ADD_CLIENT_USER, "add-client-user", this::addUser);
         action(
                 ClientUsers.CHANGE_CLIENT_USER,
                 "change-client-user",
-                () -> withChosen(users, this::changeUser));
+                () -> withSelected(users, this::changeUser));
         action(
                 ClientUsers.REMOVE_CLIENT_USER,
                 "remove-client-user",
-                () -> withChosen(users, this::remove));
+                () -> withSelected(users, this::remove));
         action(ClientUsers.SWITCH_ACCESS_CONTROL, "switch-access-control", this::previewSwitch);
         add(state, users, new Paragraph(getTranslation("clientUsers.clients")), clients);
     }
@@ -88,7 +88,7 @@ public final class ClientUsersView extends ConsoleView {
                         .collect(Collectors.joining(", "));
     }
 
-    /** The fields of a user. */
+    /** The input fields for one client user. */
     private final class Fields {
 
         private final TextField accessKey = new TextField(getTranslation("clientUsers.accessKey"));
@@ -105,13 +105,19 @@ public final class ClientUsersView extends ConsoleView {
             administrator.setValue(user.administrator());
             topics =
                     new PermissionFields(
-                            "topic", getTranslation("topics.title"), OF_TOPICS, user.topics());
+                            "topic",
+                            getTranslation("topics.title"),
+                            TOPIC_PERMISSIONS,
+                            user.topics());
             groups =
                     new PermissionFields(
-                            "group", getTranslation("groups.title"), OF_GROUPS, user.groups());
+                            "group",
+                            getTranslation("groups.title"),
+                            GROUP_PERMISSIONS,
+                            user.groups());
         }
 
-        Form in(String title) {
+        Form form(String title) {
             return new Form(ClientUsersView.this, title)
                     .wide()
                     .with(
@@ -132,8 +138,8 @@ public final class ClientUsersView extends ConsoleView {
     }
 
     private void addUser() {
-        Fields fields = new Fields(NOBODY);
-        fields.in(getTranslation("button.add-client-user"))
+        Fields fields = new Fields(BLANK_USER);
+        fields.form(getTranslation("button.add-client-user"))
                 .open(
                         "button.save",
                         () -> {
@@ -142,7 +148,7 @@ public final class ClientUsersView extends ConsoleView {
                         });
     }
 
-    /** Once: nobody can see it again. */
+    /** Displays a new user's keys. The secret key cannot be retrieved later. */
     private void show(String accessKey, String secretKey) {
         TextArea keys = new TextArea();
         keys.setId("keys");
@@ -155,7 +161,7 @@ public final class ClientUsersView extends ConsoleView {
 
     private void changeUser(ClientUser user) {
         Fields fields = new Fields(user);
-        fields.in(user.accessKey())
+        fields.form(user.accessKey())
                 .open("button.save", () -> operator().clientUsers().change(user, fields.user()));
     }
 
@@ -177,26 +183,26 @@ public final class ClientUsersView extends ConsoleView {
     }
 
     private void previewSwitch() {
-        AccessControl now = operator().clientUsers().accessControl();
-        boolean isOn = !now.on();
+        AccessControl current = operator().clientUsers().accessControl();
+        boolean isOn = !current.on();
         String title = isOn ? "clientUsers.switchOn" : "clientUsers.switchOff";
         Div preview = new Div();
         preview.setId("preview");
         preview.addClassName("narrow");
-        consequences(now).map(Paragraph::new).forEach(preview::add);
+        consequences(current).map(Paragraph::new).forEach(preview::add);
         new Form(this, getTranslation(title))
                 .with(preview)
                 .open(title, () -> operator().clientUsers().switchAccessControl(isOn));
     }
 
-    private Stream<String> consequences(AccessControl now) {
-        if (now.on()) {
+    private Stream<String> consequences(AccessControl current) {
+        if (current.on()) {
             return Stream.of(getTranslation("clientUsers.offHelp"));
         }
-        List<SeenClient> refused = now.refused();
-        String whom = refused.isEmpty() ? "clientUsers.nobodyRefused" : "clientUsers.refused";
+        List<SeenClient> refused = current.refused();
+        String summaryKey = refused.isEmpty() ? "clientUsers.nobodyRefused" : "clientUsers.refused";
         return Stream.concat(
-                Stream.of(getTranslation("clientUsers.onHelp"), getTranslation(whom)),
+                Stream.of(getTranslation("clientUsers.onHelp"), getTranslation(summaryKey)),
                 refused.stream()
                         .map(
                                 client ->
@@ -209,9 +215,9 @@ public final class ClientUsersView extends ConsoleView {
 
     @Override
     public void refresh() {
-        AccessControl now = operator().clientUsers().accessControl();
-        state.setText(getTranslation(now.on() ? "clientUsers.on" : "clientUsers.off"));
+        AccessControl current = operator().clientUsers().accessControl();
+        state.setText(getTranslation(current.on() ? "clientUsers.on" : "clientUsers.off"));
         users.setItems(operator().clientUsers().list());
-        clients.setItems(now.clients());
+        clients.setItems(current.clients());
     }
 }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Names and what may be done with them, a line each. There is always an empty line at the end, and
- * a line whose name is taken away counts no more.
+ * An editor for permissions, with one row per topic or group name. The last row is always empty,
+ * and rows without a name are ignored.
  */
 final class PermissionFields extends VerticalLayout {
 
@@ -27,17 +27,20 @@ final class PermissionFields extends VerticalLayout {
     private record Line(TextField name, Select<String> permission) {}
 
     /**
-     * @param id of the first name's field is {@code id-0}
-     * @param permissions that can be chosen, the usual one first
-     * @param now what is there at first
+     * Creates the editor.
+     *
+     * @param id the prefix of the field ids; the first name field is {@code id-0}
+     * @param permissions the selectable permissions, with the default first
+     * @param initial the initial permissions by name
      */
-    PermissionFields(String id, String label, List<String> permissions, Map<String, String> now) {
+    PermissionFields(
+            String id, String label, List<String> permissions, Map<String, String> initial) {
         this.id = id;
         this.permissions = permissions;
         setPadding(false);
         setSpacing(false);
         add(new Span(label));
-        now.forEach(this::addLine);
+        initial.forEach(this::addLine);
         addEmptyLine();
     }
 
@@ -70,7 +73,7 @@ final class PermissionFields extends VerticalLayout {
         add(line);
     }
 
-    /** By name. */
+    /** Returns the entered permissions by topic or group name. */
     Map<String, String> value() {
         Map<String, String> chosen = new TreeMap<>();
         for (Line line : lines) {

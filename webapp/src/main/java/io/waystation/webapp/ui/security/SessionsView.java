@@ -12,7 +12,7 @@ import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 
-/** Who is signed in to this node. */
+/** Lists and ends the console sessions on this node. */
 @Route(value = "sessions", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SECURITY,
@@ -35,7 +35,7 @@ public final class SessionsView extends ConsoleView {
                 .setHeader(getTranslation("sessions.since"));
         grid.addColumn(session -> Formats.time(session.usedMs()))
                 .setHeader(getTranslation("sessions.used"));
-        widen(grid);
+        autoSizeColumns(grid);
         addToBar(button("refresh", this::refresh));
         action(Sessions.END_SESSION, "end-session", this::end);
         add(grid);
@@ -46,7 +46,7 @@ public final class SessionsView extends ConsoleView {
     }
 
     private void end() {
-        withChosen(
+        withSelected(
                 grid,
                 session ->
                         confirm(

@@ -72,11 +72,11 @@ public final class TlsView extends LiveView<TlsStatus> {
         grid.time("tls.expires", row -> row.certificate().expiresMs());
         grid.text("tls.fingerprint", row -> row.certificate().fingerprint());
         grid.whenEmpty("tls.empty");
-        widen(grid);
+        autoSizeColumns(grid);
     }
 
     @Override
-    public TlsStatus look(Operator operator) {
+    public TlsStatus fetch(Operator operator) {
         return operator.tls().status();
     }
 

@@ -16,7 +16,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Status;
 
-/** Who can sign in. */
+/** Manages console users and their roles. */
 @Route(value = "users", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.SECURITY,
@@ -43,8 +43,8 @@ public final class UsersView extends ConsoleView {
                                 ? Status.ERROR.badge(getTranslation("users.locked"))
                                 : Status.OK.badge(getTranslation("users.active")));
         action(Users.ADD_USER, "add-user", this::addUser);
-        action(Users.CHANGE_ROLE, "change-role", () -> withChosen(grid, this::changeRole));
-        action(Users.REMOVE_USER, "remove-user", () -> withChosen(grid, this::remove));
+        action(Users.CHANGE_ROLE, "change-role", () -> withSelected(grid, this::changeRole));
+        action(Users.REMOVE_USER, "remove-user", () -> withSelected(grid, this::remove));
         add(grid);
     }
 

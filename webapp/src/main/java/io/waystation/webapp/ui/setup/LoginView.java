@@ -19,7 +19,7 @@ import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Links;
 
-/** Name and password; before there is any user, the way leads to {@link SetupView}. */
+/** The sign-in page. Forwards to {@link SetupView} while no user exists. */
 @Route("login")
 public final class LoginView extends VerticalLayout
         implements BeforeEnterObserver, HasDynamicTitle {
@@ -49,9 +49,12 @@ public final class LoginView extends VerticalLayout
 
     private void signIn() {
         try {
-            CurrentUser.begin(
+            CurrentUser.signIn(
                     CurrentUser.management()
-                            .signIn(name.getValue(), password.getValue(), CurrentUser.from()));
+                            .signIn(
+                                    name.getValue(),
+                                    password.getValue(),
+                                    CurrentUser.remoteAddress()));
             getUI().ifPresent(ui -> ui.navigate(Links.OVERVIEW));
         } catch (ManagementException e) {
             password.clear();
@@ -67,7 +70,7 @@ public final class LoginView extends VerticalLayout
     public void beforeEnter(BeforeEnterEvent event) {
         if (CurrentUser.management().needsSetUp()) {
             event.forwardTo(SetupView.class);
-        } else if (CurrentUser.ifAny() != null) {
+        } else if (CurrentUser.operatorOrNull() != null) {
             event.forwardTo(Links.OVERVIEW);
         }
     }

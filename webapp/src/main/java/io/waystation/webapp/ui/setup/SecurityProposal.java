@@ -38,12 +38,15 @@ final class SecurityProposal extends VerticalLayout {
         add(tls, accessControl, keys);
     }
 
-    /** A joining node takes both settings from its cluster, so it gets no proposal. */
-    void update(Operator operator, NodeChoice before, NodeChoice wanted) {
+    /**
+     * Shows the proposal if the changes open the node to the network. A joining node gets none,
+     * because it inherits both settings from its cluster.
+     */
+    void update(Operator operator, NodeChoice before, NodeChoice desired) {
         setVisible(
                 before.staysOnLoopback()
-                        && !wanted.staysOnLoopback()
-                        && wanted.invitation().isEmpty()
+                        && !desired.staysOnLoopback()
+                        && desired.invitation().isEmpty()
                         && operator.may(TlsActions.SET_TLS_MODE)
                         && operator.may(ClientUsers.SWITCH_ACCESS_CONTROL));
         needsUser = isVisible() && operator.clientUsers().list().isEmpty();
@@ -56,8 +59,8 @@ final class SecurityProposal extends VerticalLayout {
     }
 
     /**
-     * Call before the settings are written, so that a failure never leaves an open node
-     * unprotected.
+     * Enables the selected protections. Must be called before the settings are written, so that a
+     * failure never leaves an open node unprotected.
      */
     void apply(Operator operator) {
         if (isVisible() && tls.getValue()) {

@@ -20,7 +20,10 @@ import io.waystation.webapp.ui.ErrorMessages;
 
 import java.util.stream.Stream;
 
-/** First start: whoever knows the node's code makes the administrator. */
+/**
+ * The first-start page, which creates the administrator account after checking the node's setup
+ * code.
+ */
 @Route("setup")
 public final class SetupView extends VerticalLayout
         implements BeforeEnterObserver, HasDynamicTitle {
@@ -30,7 +33,7 @@ public final class SetupView extends VerticalLayout
     private final TextField code = new TextField(getTranslation("setup.code"));
     private final TextField name = new TextField(getTranslation("setup.name"));
     private final PasswordField password = new PasswordField(getTranslation("setup.password"));
-    private final PasswordField again = new PasswordField(getTranslation("setup.again"));
+    private final PasswordField confirmation = new PasswordField(getTranslation("setup.again"));
     private final Paragraph problem = new Paragraph();
 
     public SetupView() {
@@ -49,7 +52,7 @@ public final class SetupView extends VerticalLayout
         name.setValue("admin");
         password.setId("password");
         password.setHelperText(getTranslation("setup.passwordHelp"));
-        again.setId("again");
+        confirmation.setId("again");
         problem.setId("problem");
         problem.addClassName("problem");
         problem.getElement().setAttribute("role", "alert");
@@ -64,28 +67,28 @@ public final class SetupView extends VerticalLayout
                 code,
                 name,
                 password,
-                again,
+                confirmation,
                 submit,
                 problem);
     }
 
     private void setUp() {
         problem.setText("");
-        Stream.of(code, name, password, again).forEach(field -> field.setInvalid(false));
-        if (!password.getValue().equals(again.getValue())) {
-            ErrorMessages.show(again, getTranslation("setup.different"));
+        Stream.of(code, name, password, confirmation).forEach(field -> field.setInvalid(false));
+        if (!password.getValue().equals(confirmation.getValue())) {
+            ErrorMessages.show(confirmation, getTranslation("setup.different"));
             return;
         }
         try {
-            CurrentUser.begin(
+            CurrentUser.signIn(
                     CurrentUser.management()
                             .setUp(
                                     code.getValue(),
                                     name.getValue(),
                                     password.getValue(),
-                                    CurrentUser.from()));
-            boolean isAlone = CurrentUser.operator().setup().isAlone();
-            getUI().ifPresent(ui -> ui.navigate(isAlone ? "guide" : "welcome"));
+                                    CurrentUser.remoteAddress()));
+            boolean isStandalone = CurrentUser.operator().setup().isAlone();
+            getUI().ifPresent(ui -> ui.navigate(isStandalone ? "guide" : "welcome"));
         } catch (ManagementException e) {
             if (e.reason() == ManagementException.Reason.WRONG_SECRET) {
                 ErrorMessages.show(code, getTranslation("setup.wrongCode"));

@@ -28,21 +28,21 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What this node is to be, step by step. Everything begins as it is, so each step can be passed; at
- * the end the settings are written and the node restarts, if that changes something.
+ * The setup wizard for this node. Fields start with the current values, so every step can be
+ * skipped. If anything changed, the last step writes the settings and restarts the node.
  */
 @Route(value = "guide", layout = MainLayout.class)
 public final class SetupWizardView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    /** Those of which a group can begin with one replica. */
+    /** The strategies with which a group can start from a single replica. */
     private static final List<String> STRATEGIES = List.of("single", "sync", "async");
 
     private final TextField name = new TextField(getTranslation("guide.name"));
     private final TextField zone = new TextField(getTranslation("nodes.zone"));
     private final TextField address = new TextField(getTranslation("nodes.address"));
-    private final TextArea invitation = new TextArea(getTranslation("guide.invitation"));
+    private final TextArea joinToken = new TextArea(getTranslation("guide.invitation"));
     private final RadioButtonGroup<String> strategy =
             new RadioButtonGroup<>(getTranslation("brokerGroups.strategy"));
     private final Pre changes = new Pre();
@@ -50,7 +50,7 @@ public final class SetupWizardView extends ConsoleView {
     private final List<List<Component>> steps =
             List.of(
                     List.of(name, zone),
-                    List.of(address, invitation),
+                    List.of(address, joinToken),
                     List.of(strategy),
                     List.of(changes, security));
 
@@ -60,8 +60,8 @@ public final class SetupWizardView extends ConsoleView {
     private final Button next = button("next", this::next);
     private int step;
 
-    /** What there was when the operator looked. */
-    private NodeChoice seen = new NodeChoice("", "", "", "", "");
+    /** The node's setup as last loaded, which is restored when a step is skipped. */
+    private NodeChoice loaded = new NodeChoice("", "", "", "", "");
 
     public SetupWizardView() {
         super("guide.title");
@@ -69,8 +69,8 @@ public final class SetupWizardView extends ConsoleView {
         zone.setId("node-zone");
         address.setId("node-address");
         address.setHelperText(getTranslation("guide.addressHelp"));
-        invitation.setId("invitation");
-        invitation.setHelperText(getTranslation("guide.invitationHelp"));
+        joinToken.setId("invitation");
+        joinToken.setHelperText(getTranslation("guide.invitationHelp"));
         strategy.setId("strategy");
         strategy.setItems(STRATEGIES);
         strategy.setItemLabelGenerator(each -> getTranslation("guide.strategy." + each));
@@ -91,11 +91,11 @@ public final class SetupWizardView extends ConsoleView {
 
     @Override
     public void refresh() {
-        seen = operator().setup().now();
-        name.setValue(seen.name());
-        zone.setValue(seen.zone());
-        address.setValue(seen.address());
-        strategy.setValue(seen.strategy());
+        loaded = operator().setup().now();
+        name.setValue(loaded.name());
+        zone.setValue(loaded.zone());
+        address.setValue(loaded.address());
+        strategy.setValue(loaded.strategy());
         show(0);
     }
 
@@ -105,30 +105,33 @@ public final class SetupWizardView extends ConsoleView {
                 zone.getValue().strip(),
                 address.getValue().strip(),
                 strategy.getValue(),
-                invitation.getValue().strip());
+                joinToken.getValue().strip());
     }
 
-    /** The last step says what it all comes to, or why it cannot be. */
-    private void show(int wanted) {
-        if (wanted == steps.size() - 1) {
+    /**
+     * Shows a step. The last step previews the changed settings, and throws if they are invalid.
+     */
+    private void show(int target) {
+        if (target == steps.size() - 1) {
             Map<String, String> changed = operator().setup().preview(choice());
             changes.setText(
                     changed.entrySet().stream()
                             .map(each -> each.getKey() + " = " + each.getValue())
                             .collect(Collectors.joining("\n")));
             changes.setVisible(!changed.isEmpty());
-            security.update(operator(), seen, choice());
+            security.update(operator(), loaded, choice());
         }
-        step = wanted;
+        step = target;
         title.setText(getTranslation("guide.step", step + 1, steps.size()));
-        help.setText(getTranslation(isWritten() ? "guide.help.write" : "guide.help." + step));
-        next.setText(getTranslation(isWritten() ? "guide.write" : "button.next"));
+        help.setText(
+                getTranslation(willWriteSettings() ? "guide.help.write" : "guide.help." + step));
+        next.setText(getTranslation(willWriteSettings() ? "guide.write" : "button.next"));
         fields.removeAll();
         fields.add(steps.get(step));
     }
 
-    /** Whether the next press restarts the node. */
-    private boolean isWritten() {
+    /** Returns whether the Next button writes the settings and restarts the node. */
+    private boolean willWriteSettings() {
         return step == steps.size() - 1 && changes.isVisible();
     }
 
@@ -149,30 +152,30 @@ public final class SetupWizardView extends ConsoleView {
     }
 
     private void advance() {
-        if (isWritten()) {
+        if (willWriteSettings()) {
             security.apply(operator());
             operator().setup().apply(choice());
-            RestartScreen.begin(this, "/welcome");
+            RestartScreen.restartNode(this, "/welcome");
         } else if (step == steps.size() - 1) {
             leave();
         } else {
-            // Who joins takes over the strategy of the cluster.
-            show(step + (step == 1 && !invitation.isEmpty() ? 2 : 1));
+            // A joining node inherits the cluster's strategy, so skip the strategy step.
+            show(step + (step == 1 && !joinToken.isEmpty() ? 2 : 1));
         }
     }
 
-    /** Leaves what this step is about as it is. */
+    /** Resets the current step's fields to their loaded values and advances. */
     private void skip() {
         switch (step) {
             case 0 -> {
-                name.setValue(seen.name());
-                zone.setValue(seen.zone());
+                name.setValue(loaded.name());
+                zone.setValue(loaded.zone());
             }
             case 1 -> {
-                address.setValue(seen.address());
-                invitation.clear();
+                address.setValue(loaded.address());
+                joinToken.clear();
             }
-            case 2 -> strategy.setValue(seen.strategy());
+            case 2 -> strategy.setValue(loaded.strategy());
             default -> changes.setVisible(false);
         }
         next();

@@ -15,7 +15,10 @@ import io.waystation.webapp.ui.resilience.ResiliencePanel;
 import java.util.List;
 import java.util.Map;
 
-/** After the first start: how an application sends and receives here, and a message to try it. */
+/**
+ * The page shown after setup, with producer and consumer snippets and a button that sends a test
+ * message.
+ */
 @Route(value = "welcome", layout = MainLayout.class)
 public final class WelcomeView extends ConsoleView {
 
@@ -66,9 +69,9 @@ public final class WelcomeView extends ConsoleView {
 
     @Override
     public void refresh() {
-        String why = operator().setup().refusal();
-        refused.setText(getTranslation("guide.refused", why));
-        refused.setVisible(!why.isEmpty());
+        String reason = operator().setup().refusal();
+        refused.setText(getTranslation("guide.refused", reason));
+        refused.setVisible(!reason.isEmpty());
         tls.setVisible(operator().tls().status().mode().equals(TlsPolicy.ENFORCING.label()));
         String nameServers = operator().status().nameServers();
         producer.setText(

@@ -51,7 +51,7 @@ record PairingDialogs(ConsoleView view) {
                 .open(
                         "button.join-sites",
                         () ->
-                                view.tell(
+                                view.showInfo(
                                         view.getTranslation(
                                                 "pairing.joined",
                                                 view.operator()

@@ -17,7 +17,10 @@ import io.waystation.webapp.ui.Rows;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The link between two sites, and its procedures. */
+/**
+ * Shows the disaster-recovery link between two sites, and runs pairing, switchover, failover and
+ * reseed.
+ */
 @Route(value = "sites", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.DATA,
@@ -32,7 +35,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
 
     private final SitesPicture picture = new SitesPicture();
 
-    /** What the page shows. */
+    /** The site links and nodes that the page displays. */
     public record Snapshot(List<Sites.Link> links, List<Sites.SiteNode> nodes) {}
 
     public SitesView() {
@@ -44,7 +47,10 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                 Sites.SWITCH_OVER,
                 "switchover",
                 (sites, link) -> sites.switchover(link.mirror(), link.group()));
-        action(Sites.FAIL_OVER, "failover", () -> withChosen(links.chosenIn(grid), this::failOver));
+        action(
+                Sites.FAIL_OVER,
+                "failover",
+                () -> withSelected(links.selectedIn(grid), this::failOver));
         offer(
                 Sites.RESEED_MIRROR,
                 "reseed",
@@ -63,7 +69,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                 .setHeader(getTranslation("overview.state"));
         grid.addColumn(this::lag).setHeader(getTranslation("sites.lag"));
         grid.addColumn(Sites.Link::detail).setHeader(getTranslation("sites.detail"));
-        widen(grid);
+        autoSizeColumns(grid);
     }
 
     private String lag(Sites.Link link) {
@@ -80,10 +86,14 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
         action(
                 action,
                 id,
-                () -> withChosen(links.chosenIn(grid), link -> ask(id, link, procedure)));
+                () ->
+                        withSelected(
+                                links.selectedIn(grid),
+                                link -> confirmProcedure(id, link, procedure)));
     }
 
-    private void ask(String id, Sites.Link link, BiConsumer<Sites, Sites.Link> procedure) {
+    private void confirmProcedure(
+            String id, Sites.Link link, BiConsumer<Sites, Sites.Link> procedure) {
         Sites sites = operator().sites();
         confirm(
                 getTranslation("sites." + id, link.group(), link.mirror()),
@@ -125,7 +135,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     }
 
     @Override
-    public Snapshot look(Operator operator) {
+    public Snapshot fetch(Operator operator) {
         Sites sites = operator.sites();
         return sites.isLinked()
                 ? new Snapshot(sites.status(), sites.nodes())
@@ -133,8 +143,8 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     }
 
     @Override
-    public void show(Snapshot seen) {
-        links.show(seen.links);
-        picture.show(seen.nodes, seen.links, this::lag);
+    public void show(Snapshot snapshot) {
+        links.show(snapshot.links);
+        picture.show(snapshot.nodes, snapshot.links, this::lag);
     }
 }

@@ -26,7 +26,7 @@ final class PlanDialog {
     private final List<AbstractField<?, ?>> fields;
     private final Div preview = new Div();
 
-    /** The two calls for the values that the fields have at one moment. */
+    /** The preview and apply calls for one snapshot of the field values. */
     record Request(Supplier<TopologyPlan> preview, Runnable apply) {}
 
     PlanDialog(ConsoleView view, String action, AbstractField<?, ?>... fields) {
@@ -48,7 +48,7 @@ final class PlanDialog {
                 "button." + action,
                 () -> {
                     Request chosen = request.get();
-                    // A refusal keeps the dialog open.
+                    // checked() throws if the plan is rejected, which keeps the dialog open.
                     TopologyPlan unused = chosen.preview().get().checked();
                     view.inBackground(
                             chosen.apply(), view.getTranslation("topology.done." + action));

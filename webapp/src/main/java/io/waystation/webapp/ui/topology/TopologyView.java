@@ -77,19 +77,19 @@ public final class TopologyView extends LiveView<TopologyReport> {
                 action(
                         GroupLifecycle.SPREAD_TOPICS,
                         "spread-topics",
-                        () -> withChosen(groups, forms()::spreadTopics)),
+                        () -> withSelected(groups, forms()::spreadTopics)),
                 action(
                         GroupLifecycle.MOVE_GROUP_PORT,
                         "move-port",
-                        () -> withChosen(groups, forms()::movePort)),
+                        () -> withSelected(groups, forms()::movePort)),
                 action(
                         GroupLifecycle.DELETE_BROKER_GROUP,
                         "delete-broker-group",
-                        () -> withChosen(groups, forms()::deleteGroup)),
+                        () -> withSelected(groups, forms()::deleteGroup)),
                 action(
                         GroupLifecycle.RESUME_BROKER_GROUP,
                         "resume-broker-group",
-                        () -> withChosen(groups, this::resume)));
+                        () -> withSelected(groups, this::resume)));
     }
 
     private void configureNodes() {
@@ -106,15 +106,15 @@ public final class TopologyView extends LiveView<TopologyReport> {
                 action(
                         NodeLifecycle.CHANGE_NODE,
                         "change-node",
-                        () -> withChosen(nodes, forms()::changeNode)),
+                        () -> withSelected(nodes, forms()::changeNode)),
                 action(
                         NodeLifecycle.DECOMMISSION_NODE,
                         "decommission",
-                        () -> withChosen(nodes, forms()::decommission)),
+                        () -> withSelected(nodes, forms()::decommission)),
                 action(
                         NodeLifecycle.CANCEL_DECOMMISSION,
                         "cancel-decommission",
-                        () -> withChosen(nodes, this::keep)));
+                        () -> withSelected(nodes, this::cancelDecommission)));
     }
 
     private void section(String titleKey, DataGrid<?> grid, Button... actions) {
@@ -147,13 +147,13 @@ public final class TopologyView extends LiveView<TopologyReport> {
         refresh();
     }
 
-    private void keep(NodeEntry node) {
+    private void cancelDecommission(NodeEntry node) {
         operator().nodeLifecycle().cancelDecommission(node.id());
         refresh();
     }
 
     @Override
-    public TopologyReport look(Operator operator) {
+    public TopologyReport fetch(Operator operator) {
         return operator.setup().isAlone()
                 ? TopologyReport.NONE
                 : operator.nodeLifecycle().topology();

@@ -89,68 +89,68 @@ public final class BackupCommand extends CommandGroup {
                                 + " are copied.")
         private @Nullable Path base;
 
-        private final Map<Long, Long> percentTold = new HashMap<>();
+        private final Map<Long, Long> reportedPercent = new HashMap<>();
 
         @Override
         public void run(ApiClient client) {
-            String folder = to.toAbsolutePath().normalize().toString();
-            Set<Long> begun = new HashSet<>();
+            String directory = to.toAbsolutePath().normalize().toString();
+            Set<Long> runIds = new HashSet<>();
             client.post(
                             PATH,
                             Map.of(
                                     "group",
                                     group,
                                     "to",
-                                    folder,
+                                    directory,
                                     "base",
                                     base == null ? "" : base.toAbsolutePath().toString()))
-                    .forEach(run -> begun.add(run.path("id").asLong()));
-            ArrayNode ours = look(client, begun);
-            while (!isOver(ours)) {
+                    .forEach(run -> runIds.add(run.path("id").asLong()));
+            ArrayNode runs = pollRuns(client, runIds);
+            while (!areAllFinished(runs)) {
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
-                ours = look(client, begun);
+                runs = pollRuns(client, runIds);
             }
-            print(ours, COLUMNS);
-            for (String warning : ours.findValuesAsText("warning")) {
+            print(runs, COLUMNS);
+            for (String warning : runs.findValuesAsText("warning")) {
                 if (!warning.isEmpty()) {
                     err().println("Warning: " + warning);
                 }
             }
             err().flush();
-            for (JsonNode run : ours) {
+            for (JsonNode run : runs) {
                 if (!run.path("failure").asText().isEmpty()) {
                     throw new StartException(run.path("failure").asText());
                 }
             }
         }
 
-        private ArrayNode look(ApiClient client, Set<Long> begun) {
-            ArrayNode ours = JsonNodeFactory.instance.arrayNode();
+        private ArrayNode pollRuns(ApiClient client, Set<Long> runIds) {
+            ArrayNode runs = JsonNodeFactory.instance.arrayNode();
             for (JsonNode run : client.get(PATH)) {
-                if (begun.contains(run.path("id").asLong())) {
-                    ours.add(run);
-                    tell(run);
+                if (runIds.contains(run.path("id").asLong())) {
+                    runs.add(run);
+                    reportProgress(run);
                 }
             }
-            if (ours.size() != begun.size()) {
+            if (runs.size() != runIds.size()) {
                 throw new StartException(
                         "The node no longer lists the backup; it may have restarted");
             }
-            return ours;
+            return runs;
         }
 
-        private void tell(JsonNode run) {
+        private void reportProgress(JsonNode run) {
             long total = Math.max(1, run.path("bytesTotal").asLong());
             long percent = run.path("bytesDone").asLong() * 100 / total;
-            long told = percentTold.getOrDefault(run.path("id").asLong(), 0L);
-            if (percent >= told + PERCENT_STEP) {
-                percentTold.put(run.path("id").asLong(), percent);
+            long reported = reportedPercent.getOrDefault(run.path("id").asLong(), 0L);
+            if (percent >= reported + PERCENT_STEP) {
+                reportedPercent.put(run.path("id").asLong(), percent);
                 err().println(run.path("group").asText() + ": " + percent + " %");
                 err().flush();
             }
         }
 
-        private static boolean isOver(ArrayNode runs) {
+        private static boolean areAllFinished(ArrayNode runs) {
             for (JsonNode run : runs) {
                 String state = run.path("state").asText();
                 if (!state.equals("DONE") && !state.equals("FAILED")) {

@@ -40,7 +40,7 @@ public final class BrokerGroupCommand extends CommandGroup {
         "name", "strategy", "term", "master", "inSync", "members", "minInSync", "knowledge"
     };
 
-    private static final String[] PLANNED = {"group", "node", "members", "obstacle"};
+    private static final String[] PREVIEW_COLUMNS = {"group", "node", "members", "obstacle"};
 
     @Command(name = "list", description = "Lists the broker groups.")
     static final class List extends ConsoleCommand {
@@ -61,7 +61,7 @@ public final class BrokerGroupCommand extends CommandGroup {
             err().flush();
         }
 
-        /** In which there are replicas that answer. */
+        /** Returns the zones that contain a reachable replica. */
         private static Set<String> zones(JsonNode groups) {
             Set<String> zones = new TreeSet<>(groups.findValuesAsText("zone"));
             zones.remove("");
@@ -161,7 +161,10 @@ public final class BrokerGroupCommand extends CommandGroup {
         @ArgGroup(multiplicity = "1")
         private Consent consent = new Consent();
 
-        /** One of both has to be said. */
+        /**
+         * The mutually exclusive options {@code --dry-run} and {@code --yes}, one of which is
+         * required.
+         */
         static final class Consent {
             @Option(
                     names = "--dry-run",
@@ -171,7 +174,7 @@ public final class BrokerGroupCommand extends CommandGroup {
             private boolean isDryRun;
 
             @Option(names = "--yes", description = "Accepts the loss of messages.")
-            @SuppressWarnings("UnusedVariable") // asked for, and not asked about
+            @SuppressWarnings("UnusedVariable") // Picocli only requires its presence.
             private boolean yes;
         }
 
@@ -213,7 +216,7 @@ public final class BrokerGroupCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
-            change(client, "add-replica", "node", node, PLANNED);
+            change(client, "add-replica", "node", node, PREVIEW_COLUMNS);
         }
     }
 
@@ -231,11 +234,14 @@ public final class BrokerGroupCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
-            change(client, "remove-replica", "node", node, PLANNED);
+            change(client, "remove-replica", "node", node, PREVIEW_COLUMNS);
         }
     }
 
-    /** Does something with a group and a node, or only says whether it could be. */
+    /**
+     * Base class of commands that change a group's replica on one node, or preview the change with
+     * {@code --dry-run}.
+     */
     abstract static class ReplicaCommand extends ConsoleCommand {
 
         @Parameters(paramLabel = "GROUP", index = "0", description = "Name of the broker group.")
@@ -245,12 +251,14 @@ public final class BrokerGroupCommand extends CommandGroup {
         private boolean isDryRun;
 
         /**
-         * @param parameter name of the node
-         * @param columns of what would be done
+         * Runs or previews an action on the group.
+         *
+         * @param parameter the name of the request parameter that holds the node
+         * @param columns the columns of the preview
          */
         final void change(
-                ApiClient client, String what, String parameter, String node, String... columns) {
-            String path = PATH + "/" + ApiClient.encoded(group) + "/" + what;
+                ApiClient client, String action, String parameter, String node, String... columns) {
+            String path = PATH + "/" + ApiClient.encoded(group) + "/" + action;
             if (isDryRun) {
                 String query = "?" + parameter + "=" + ApiClient.encoded(node);
                 JsonNode preview = client.get(path + query);

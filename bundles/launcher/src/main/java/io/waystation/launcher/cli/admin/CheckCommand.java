@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 import java.io.PrintWriter;
 
-/** {@code waystation cluster check}. */
+/** The {@code waystation cluster check} command. */
 @Command(
         name = "check",
         description = {

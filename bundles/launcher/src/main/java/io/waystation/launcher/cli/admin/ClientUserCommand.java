@@ -46,8 +46,10 @@ public final class ClientUserCommand extends CommandGroup {
         return PATH + "/" + ApiClient.encoded(accessKey);
     }
 
-    /** What a user may do, as far as it is said. */
-    static final class Rights {
+    /**
+     * The options that set a client user's permissions. Only the specified permissions are sent.
+     */
+    static final class Permissions {
 
         @Option(
                 names = "--topic",
@@ -102,7 +104,7 @@ public final class ClientUserCommand extends CommandGroup {
         @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
         private String accessKey = "";
 
-        @Mixin private Rights rights = new Rights();
+        @Mixin private Permissions permissions = new Permissions();
 
         @Option(
                 names = "--keys",
@@ -112,18 +114,18 @@ public final class ClientUserCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
-            Map<String, Object> body = rights.body();
+            Map<String, Object> body = permissions.body();
             body.put("accessKey", accessKey);
             if (keys != null) {
                 body.put("secretKey", secretKey(keys));
             }
-            JsonNode made = client.post(PATH, body);
+            JsonNode created = client.post(PATH, body);
             out().print(
                             isJson()
-                                    ? made + System.lineSeparator()
+                                    ? created + System.lineSeparator()
                                     : new Credentials(
-                                                    made.path("accessKey").asText(),
-                                                    made.path("secretKey").asText())
+                                                    created.path("accessKey").asText(),
+                                                    created.path("secretKey").asText())
                                             .text());
             out().flush();
         }
@@ -148,11 +150,11 @@ public final class ClientUserCommand extends CommandGroup {
         @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
         private String accessKey = "";
 
-        @Mixin private Rights rights = new Rights();
+        @Mixin private Permissions permissions = new Permissions();
 
         @Override
         public void run(ApiClient client) {
-            printOne(client.post(path(accessKey), rights.body()), USER);
+            printOne(client.post(path(accessKey), permissions.body()), USER);
         }
     }
 
@@ -171,9 +173,9 @@ public final class ClientUserCommand extends CommandGroup {
         public void run(ApiClient client) {
             if (isDryRun) {
                 ArrayNode using = JsonNodeFactory.instance.arrayNode();
-                for (JsonNode seen : client.get(CONTROL).path("clients")) {
-                    if (seen.path("accessKey").asText().equals(accessKey)) {
-                        using.add(seen);
+                for (JsonNode connected : client.get(CONTROL).path("clients")) {
+                    if (connected.path("accessKey").asText().equals(accessKey)) {
+                        using.add(connected);
                     }
                 }
                 print(using, CLIENT);
@@ -192,8 +194,8 @@ public final class ClientUserCommand extends CommandGroup {
             })
     static final class AccessControl extends ConsoleCommand {
 
-        /** What can be asked for. */
-        enum Wanted {
+        /** The requested state of access control. */
+        enum State {
             on,
             off
         }
@@ -202,20 +204,22 @@ public final class ClientUserCommand extends CommandGroup {
                 paramLabel = "on|off",
                 arity = "0..1",
                 description = "The new state for all nodes. If omitted, nothing is changed.")
-        private @Nullable Wanted wanted;
+        private @Nullable State desired;
 
         @Override
         public void run(ApiClient client) {
-            JsonNode now =
-                    wanted == null
+            JsonNode status =
+                    desired == null
                             ? client.get(CONTROL)
-                            : client.post(CONTROL, Map.of("on", wanted == Wanted.on));
+                            : client.post(CONTROL, Map.of("on", desired == State.on));
             if (isJson()) {
-                out().println(now);
+                out().println(status);
                 out().flush();
             } else {
-                out().println("access control is " + (now.path("on").asBoolean() ? "on" : "off"));
-                print(now.path("clients"), CLIENT);
+                out().println(
+                                "access control is "
+                                        + (status.path("on").asBoolean() ? "on" : "off"));
+                print(status.path("clients"), CLIENT);
             }
         }
     }

@@ -77,7 +77,10 @@ public final class ConfigCommand extends CommandGroup {
         return text.asText().isEmpty() ? "-" : text.asText();
     }
 
-    /** Makes a change, or only says what it would do. */
+    /**
+     * Base class of commands that change the configuration, or preview the change with {@code
+     * --dry-run}.
+     */
     abstract static class Change extends ConsoleCommand {
 
         @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
@@ -87,21 +90,25 @@ public final class ConfigCommand extends CommandGroup {
                 names = "--revision",
                 paramLabel = "SEEN",
                 description = "Rejects the change unless this is still the current revision.")
-        private @Nullable Long seen;
+        private @Nullable Long expectedRevision;
 
-        final void make(ApiClient client, String path, Map<String, ?> what) {
-            Map<String, Object> body = new HashMap<>(what);
+        final void submit(ApiClient client, String path, Map<String, ?> fields) {
+            Map<String, Object> body = new HashMap<>(fields);
             if (isDryRun) {
                 body.put("preview", true);
                 show(client.post(path, body));
                 return;
             }
-            body.put("seen", seen == null ? client.get(PATH).path("revision").asLong() : seen);
-            JsonNode made = client.post(path, body);
+            body.put(
+                    "seen",
+                    expectedRevision == null
+                            ? client.get(PATH).path("revision").asLong()
+                            : expectedRevision);
+            JsonNode result = client.post(path, body);
             if (isJson()) {
-                print(made);
+                print(result);
             } else {
-                out().println("Revision " + made.path("revision").asLong());
+                out().println("Revision " + result.path("revision").asLong());
                 out().flush();
             }
         }
@@ -128,7 +135,7 @@ public final class ConfigCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
-            make(client, PATH, Map.of("changes", new TreeMap<>(values)));
+            submit(client, PATH, Map.of("changes", new TreeMap<>(values)));
         }
     }
 
@@ -140,7 +147,7 @@ public final class ConfigCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
-            make(client, PATH + "/roll-back", Map.of("to", revision));
+            submit(client, PATH + "/roll-back", Map.of("to", revision));
         }
     }
 

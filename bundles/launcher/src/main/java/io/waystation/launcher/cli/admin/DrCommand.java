@@ -72,7 +72,7 @@ public final class DrCommand extends CommandGroup {
         }
     }
 
-    /** A command that moves the primary role. */
+    /** Base class of commands that move the primary role to another site. */
     abstract static class Move extends Confirmed {
         @Option(
                 names = "--to",

@@ -58,7 +58,7 @@ public final class GroupCommand extends CommandGroup {
         @Override
         public void run(Waystation client) {
             Admin admin = client.admin();
-            mustExist(admin, group);
+            requireGroup(admin, group);
             Table table = new Table("topic", "queue", "committed", "next", "lag");
             admin.progress(group)
                     .forEach(
@@ -124,7 +124,8 @@ public final class GroupCommand extends CommandGroup {
         @Override
         public void run(Waystation client) {
             long timeMs = timeMs();
-            // Not an error: offsets may be set before a group's first consumer starts.
+            // This is only a warning, because offsets may be set before a group's first consumer
+            // starts.
             if (!client.admin().groups().containsKey(group)) {
                 warn(
                         "group "
@@ -169,13 +170,13 @@ public final class GroupCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            mustExist(client.admin(), group);
+            requireGroup(client.admin(), group);
             client.admin().deleteGroup(group);
             print(new Table("deleted").row(group));
         }
     }
 
-    private static void mustExist(Admin admin, String group) {
+    private static void requireGroup(Admin admin, String group) {
         if (!admin.groups().containsKey(group)) {
             throw new StartException("There is no group " + group);
         }

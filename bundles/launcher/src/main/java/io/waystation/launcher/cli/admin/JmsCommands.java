@@ -36,7 +36,7 @@ public final class JmsCommands extends CommandGroup {
         return collection + "/-" + action + "?name=" + ApiClient.encoded(name);
     }
 
-    /** Chooses between queues and topics. */
+    /** The option that selects topics instead of queues. */
     static final class Kind {
         @Option(names = "--topic", description = "Applies to JMS topics instead of queues.")
         private boolean isTopic;
@@ -46,20 +46,20 @@ public final class JmsCommands extends CommandGroup {
         }
     }
 
-    /** Guards a command that cannot be undone. */
+    /** The {@code --yes} option, which irreversible commands require. */
     static final class Confirmation {
         @Option(names = "--yes", required = true, description = "Confirms; this cannot be undone.")
         boolean isGiven;
     }
 
-    /** A command on one destination. */
-    abstract static class OnDestination extends ConsoleCommand {
+    /** Base class of commands that operate on one destination. */
+    abstract static class DestinationCommand extends ConsoleCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "Name of the destination.")
         String name = "";
     }
 
-    /** A command on some messages of a destination. */
-    abstract static class OnMessages extends OnDestination {
+    /** Base class of commands that operate on the messages matching a selector. */
+    abstract static class SelectorCommand extends DestinationCommand {
         @Option(
                 names = "--selector",
                 paramLabel = "SELECTOR",
@@ -86,7 +86,7 @@ public final class JmsCommands extends CommandGroup {
     }
 
     @Command(name = "put", description = "Creates a destination or changes its settings.")
-    static final class Put extends OnDestination {
+    static final class Put extends DestinationCommand {
         @Mixin Kind kind = new Kind();
 
         @Parameters(
@@ -110,7 +110,7 @@ public final class JmsCommands extends CommandGroup {
     }
 
     @Command(name = "delete", description = "Deletes a destination and its messages.")
-    static final class Delete extends OnDestination {
+    static final class Delete extends DestinationCommand {
         @Mixin Kind kind = new Kind();
         @Mixin Confirmation confirmation = new Confirmation();
 
@@ -121,7 +121,7 @@ public final class JmsCommands extends CommandGroup {
     }
 
     @Command(name = "browse", description = "Shows a page of a queue without consuming it.")
-    static final class Browse extends OnMessages {
+    static final class Browse extends SelectorCommand {
         @Option(
                 names = "--cursor",
                 paramLabel = "CURSOR",
@@ -146,7 +146,7 @@ public final class JmsCommands extends CommandGroup {
     }
 
     @Command(name = "purge", description = "Deletes the messages that no consumer holds.")
-    static final class Purge extends OnMessages {
+    static final class Purge extends SelectorCommand {
         @Mixin Kind kind = new Kind();
         @Mixin Confirmation confirmation = new Confirmation();
 
@@ -160,7 +160,7 @@ public final class JmsCommands extends CommandGroup {
     }
 
     @Command(name = "move", description = "Moves messages to another queue.")
-    static final class Move extends OnMessages {
+    static final class Move extends SelectorCommand {
         @Parameters(index = "1", paramLabel = "TARGET", description = "An existing queue.")
         private String target = "";
 
@@ -177,7 +177,7 @@ public final class JmsCommands extends CommandGroup {
     @Command(
             name = "retry",
             description = "Returns dead letters to their original queue or subscription.")
-    static final class Retry extends OnMessages {
+    static final class Retry extends SelectorCommand {
         @Override
         public void run(ApiClient client) {
             printOne(
@@ -234,7 +234,10 @@ public final class JmsCommands extends CommandGroup {
             name = "resolve",
             description = "Decides an XA branch without its transaction manager.")
     static final class Resolve extends ConsoleCommand {
-        /** Spelt as on the command line and in the API. */
+        /**
+         * The heuristic outcome of an XA branch. The constants are lower case to match the command
+         * line and the API.
+         */
         enum Decision {
             commit,
             rollback,

@@ -42,7 +42,7 @@ public final class MessageCommand extends CommandGroup {
             if (json()) {
                 out().println(MessageText.json(message));
             } else {
-                MessageText.facts(message)
+                MessageText.fields(message)
                         .forEach(
                                 (name, value) ->
                                         out().printf("%-10s%s%n", name, Terminal.oneLine(value)));

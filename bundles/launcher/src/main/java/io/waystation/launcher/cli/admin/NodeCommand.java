@@ -66,16 +66,16 @@ public final class NodeCommand extends CommandGroup {
 
         @Override
         public void run(ApiClient client) {
-            JsonNode done =
+            JsonNode results =
                     client.post("/nodes/" + ApiClient.encoded(node) + "/hand-over", Map.of());
-            printHandOvers(this, done);
+            printHandOvers(this, results);
         }
     }
 
-    /** Ends with exit code 1 when one of them did not come about. */
-    private static void printHandOvers(ConsoleCommand command, JsonNode done) {
-        command.print(done, "group", "from", "to", "obstacle");
-        for (JsonNode each : done) {
+    /** Prints the handover results, and fails with exit code 1 if any handover was not possible. */
+    private static void printHandOvers(ConsoleCommand command, JsonNode results) {
+        command.print(results, "group", "from", "to", "obstacle");
+        for (JsonNode each : results) {
             if (!each.path("possible").asBoolean()) {
                 throw new StartException(
                         "Group " + each.path("group").asText() + " was not handed over");

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Opens the users and settings of a backup. */
+/** The {@code --passphrase-file} option, which decrypts the users and settings in a backup. */
 final class PassphraseOption {
     @Option(
             names = "--passphrase-file",
@@ -33,7 +33,10 @@ final class PassphraseOption {
         }
     }
 
-    /** Returns nothing for a backup of a single group or of the first release. */
+    /**
+     * Reads a backup's settings. Returns empty for a single-group backup or one written by the
+     * first release, which contain none.
+     */
     Optional<BackupSettings> read(Path directory) {
         Path settings = directory.resolve(BackupSettings.IN_BACKUP);
         if (!Files.isRegularFile(settings)) {

@@ -73,8 +73,8 @@ public final class QuarantineCommand extends CommandGroup {
         }
     }
 
-    /** About one tail. */
-    abstract static class OfTail extends ConsoleCommand {
+    /** Base class of commands that operate on one quarantine entry. */
+    abstract static class EntryCommand extends ConsoleCommand {
         @Parameters(
                 paramLabel = "ID",
                 description = "Id shown by 'quarantine list'; ID@NODE for an entry of any node.")
@@ -91,7 +91,7 @@ public final class QuarantineCommand extends CommandGroup {
                 "Exports the messages to DIR/messages.jsonl.",
                 "Each line is a JSON object with a Base64 body."
             })
-    static final class Export extends OfTail {
+    static final class Export extends EntryCommand {
         private static final String FILE = "messages.jsonl";
 
         @Option(
@@ -104,31 +104,31 @@ public final class QuarantineCommand extends CommandGroup {
         @Override
         public void run(ApiClient client) {
             try {
-                refuseUnlessEmpty();
-                Path whole = out.resolve(FILE);
+                requireEmptyDirectory();
+                Path target = out.resolve(FILE);
                 Path part = out.resolve(FILE + ".part");
                 long messages = 0;
-                // The first answer comes before anything is made: there may be no such tail.
-                JsonNode some = ask(client, 0);
+                // Fetch the first page before creating any files, because the entry may not exist.
+                JsonNode page = fetchPage(client, 0);
                 Files.createDirectories(out);
                 try (BufferedWriter writer = Files.newBufferedWriter(part)) {
-                    messages += write(some, writer);
-                    while (some.path(NEXT).asLong() >= 0) {
-                        some = ask(client, some.path(NEXT).asLong());
-                        messages += write(some, writer);
+                    messages += write(page, writer);
+                    while (page.path(NEXT).asLong() >= 0) {
+                        page = fetchPage(client, page.path(NEXT).asLong());
+                        messages += write(page, writer);
                     }
                 }
                 // The operator may delete the quarantined messages right after the export.
                 DurableFiles.fsync(part);
-                DurableFiles.move(part, whole);
-                tell(whole, messages);
-                String omission = some.path("omission").asText();
+                DurableFiles.move(part, target);
+                printResult(target, messages);
+                String omission = page.path("omission").asText();
                 if (!omission.isEmpty()) {
                     throw new StartException(
                             "The export is incomplete: "
                                     + omission
                                     + ". "
-                                    + whole
+                                    + target
                                     + " has the intact messages");
                 }
             } catch (IOException e) {
@@ -136,10 +136,10 @@ public final class QuarantineCommand extends CommandGroup {
             }
         }
 
-        private void refuseUnlessEmpty() throws IOException {
+        private void requireEmptyDirectory() throws IOException {
             if (Files.exists(out)) {
-                try (Stream<Path> there = Files.list(out)) {
-                    if (there.findAny().isPresent()) {
+                try (Stream<Path> entries = Files.list(out)) {
+                    if (entries.findAny().isPresent()) {
                         throw new StartException(
                                 out + " is not empty: choose an empty or new directory");
                     }
@@ -147,12 +147,12 @@ public final class QuarantineCommand extends CommandGroup {
             }
         }
 
-        private JsonNode ask(ApiClient client, long from) {
+        private JsonNode fetchPage(ApiClient client, long from) {
             return client.get(path(id()) + "/messages?from=" + from);
         }
 
-        private static int write(JsonNode some, BufferedWriter writer) throws IOException {
-            JsonNode messages = some.path("messages");
+        private static int write(JsonNode page, BufferedWriter writer) throws IOException {
+            JsonNode messages = page.path("messages");
             for (JsonNode message : messages) {
                 writer.write(message.toString());
                 writer.write('\n');
@@ -160,7 +160,7 @@ public final class QuarantineCommand extends CommandGroup {
             return messages.size();
         }
 
-        private void tell(Path file, long messages) {
+        private void printResult(Path file, long messages) {
             ObjectNode done = JsonNodeFactory.instance.objectNode();
             done.put("id", id()).put("messages", messages).put("file", file.toString());
             printOne(done, "id", "messages", "file");
@@ -177,7 +177,7 @@ public final class QuarantineCommand extends CommandGroup {
                     + " to their consumer group. Open transactions become half messages again,"
                     + " which a transaction check resolves."
             })
-    static final class Republish extends OfTail {
+    static final class Republish extends EntryCommand {
         @Option(
                 names = "--dry-run",
                 description = "Shows the outcome for each topic without changing anything.")
@@ -195,33 +195,33 @@ public final class QuarantineCommand extends CommandGroup {
             Map<List<String>, Long> counts = new LinkedHashMap<>();
             long from = 0;
             while (from >= 0) {
-                JsonNode some =
+                JsonNode page =
                         client.post(
                                 path(id()) + (isJms ? "/republish-jms" : "/republish"),
                                 Map.of("from", from, "preview", isDryRun));
-                for (JsonNode count : some.path("counts")) {
+                for (JsonNode count : page.path("counts")) {
                     counts.merge(
                             List.of(count.path("topic").asText(), count.path("result").asText()),
                             count.path("messages").asLong(),
                             Long::sum);
                 }
-                from = some.path(NEXT).asLong();
+                from = page.path(NEXT).asLong();
             }
             ArrayNode rows = JsonNodeFactory.instance.arrayNode();
             counts.forEach(
-                    (what, messages) ->
+                    (key, messages) ->
                             rows.addObject()
-                                    .put("topic", what.getFirst())
+                                    .put("topic", key.getFirst())
                                     .put("messages", messages)
-                                    .put("result", what.getLast()));
+                                    .put("result", key.getLast()));
             print(rows, "topic", "messages", "result");
         }
     }
 
     @Command(name = "remove", description = "Permanently deletes a quarantined log tail or store.")
-    static final class Remove extends OfTail {
+    static final class Remove extends EntryCommand {
         @Option(names = "--yes", required = true, description = "Confirms the deletion.")
-        @SuppressWarnings("UnusedVariable") // read by the command line
+        @SuppressWarnings("UnusedVariable") // Picocli reads this field.
         private boolean yes;
 
         @Override

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+/** The {@code waystation receive} command. */
 @Command(
         name = "receive",
         description = {
@@ -32,14 +33,17 @@ import java.util.concurrent.TimeUnit;
         })
 public final class ReceiveCommand extends ClusterCommand {
 
-    /** A group in whose name queues are read; it commits nothing. */
-    private static final String LOOKER = "waystation-receive";
+    /** The consumer group used to read without {@code --group}. It never commits offsets. */
+    private static final String BROWSE_GROUP = "waystation-receive";
 
     private static final int PULL_MAX = 64;
     private static final long ROUND_MS = 400;
 
-    /** How long the end waits for a message that is not to be printed any more. */
-    private static final int CLOSE_MS = 200;
+    /**
+     * How long closing the consumer waits for the listener, which blocks on any message beyond
+     * {@code --count}.
+     */
+    private static final int CLOSE_TIMEOUT_MS = 200;
 
     @Parameters(paramLabel = "TOPIC", description = "Topic to read.")
     private String topic = "";
@@ -79,7 +83,7 @@ public final class ReceiveCommand extends ClusterCommand {
             description = "How long to wait for new messages (${DEFAULT-VALUE}).")
     private int waitSeconds;
 
-    /** In lower case, as it is typed. */
+    /** The start position. The constants are lower case to match the command line. */
     private enum Start {
         earliest,
         latest
@@ -93,14 +97,14 @@ public final class ReceiveCommand extends ClusterCommand {
             throw new IllegalArgumentException("--count must be positive: " + count);
         }
         if (group == null) {
-            look(client.puller(LOOKER));
+            browse(client.puller(BROWSE_GROUP));
         } else {
             consume(client, ConsumerOptions.group(group));
         }
     }
 
-    private void look(Puller puller) {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+    private void browse(Puller puller) {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
         Map<MessageQueue, Long> next = new LinkedHashMap<>();
         for (MessageQueue queue : puller.queues(topic)) {
             boolean first = from == Start.earliest;
@@ -110,15 +114,16 @@ public final class ReceiveCommand extends ClusterCommand {
         do {
             int before = printed;
             long waitMs = leftMs / Math.max(1, next.size());
-            next.replaceAll((queue, offset) -> look(puller, queue, offset, waitMs));
-            leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime()));
-            // What arrives in one queue should not wait for another.
+            next.replaceAll((queue, offset) -> browse(puller, queue, offset, waitMs));
+            leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime()));
+            // Keep the long polls short so that an empty queue does not delay messages in other
+            // queues.
             leftMs = printed > before ? 0 : Math.min(leftMs, ROUND_MS);
-        } while (printed < count && System.nanoTime() - endNs < 0);
+        } while (printed < count && System.nanoTime() - deadlineNs < 0);
     }
 
-    /** Prints what is in a queue now, and returns where to go on. */
-    private long look(Puller puller, MessageQueue queue, long from, long waitMs) {
+    /** Prints the messages currently in a queue, and returns the next offset to read. */
+    private long browse(Puller puller, MessageQueue queue, long from, long waitMs) {
         long offset = from;
         PullResult result;
         do {
@@ -133,23 +138,24 @@ public final class ReceiveCommand extends ClusterCommand {
     }
 
     private void consume(Waystation client, ConsumerOptions options) throws InterruptedException {
-        CountDownLatch wanted = new CountDownLatch(count);
+        CountDownLatch remaining = new CountDownLatch(count);
         options.subscribe(topic, tags)
                 .startFrom(from == Start.earliest ? StartFrom.earliest() : StartFrom.latest())
-                .closeTimeoutMs(CLOSE_MS)
+                .closeTimeoutMs(CLOSE_TIMEOUT_MS)
                 .threads(1);
         Consumer consumer =
                 client.consumer(
                         options,
                         message -> {
-                            if (wanted.getCount() == 0) {
-                                // Not printed, so not consumed: it is left to the next member.
+                            if (remaining.getCount() == 0) {
+                                // Block until the consumer closes, so that this unprinted message
+                                // stays unconsumed for the next member.
                                 new CountDownLatch(1).await();
                             }
                             print(message);
-                            wanted.countDown();
+                            remaining.countDown();
                         });
-        wanted.await(Math.max(1, waitSeconds), TimeUnit.SECONDS);
+        remaining.await(Math.max(1, waitSeconds), TimeUnit.SECONDS);
         consumer.close();
     }
 

@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
-/** {@code waystation cluster recover}. */
+/** The {@code waystation cluster recover} command. */
 @Command(
         name = "recover",
         description = {
@@ -85,7 +85,7 @@ final class RecoverCommand implements Callable<Integer> {
         Logging.mute();
         boolean isPreview = isDryRun || !isConfirmed;
         try (NodeLock _ =
-                NodeLock.take(home)
+                NodeLock.tryAcquire(home)
                         .orElseThrow(
                                 () ->
                                         new AlreadyRunningException(

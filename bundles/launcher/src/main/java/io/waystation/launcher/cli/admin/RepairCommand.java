@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** {@code waystation cluster repair}. */
+/** The {@code waystation cluster repair} command. */
 @Command(
         name = "repair",
         description = {

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
-/** {@code waystation node reset}. */
+/** The {@code waystation node reset} command. */
 @Command(
         name = "reset",
         description = {
@@ -52,7 +52,7 @@ final class ResetCommand implements Callable<Integer> {
                 || ((String[]) settings.value("cluster.nodes")).length == 0) {
             throw new StartException(home.root() + " is not the home of a cluster node");
         }
-        try (NodeLock _ = NodeLock.take(home).orElseThrow(() -> Node.alreadyRunning(home))) {
+        try (NodeLock _ = NodeLock.tryAcquire(home).orElseThrow(() -> Node.alreadyRunning(home))) {
             NodeReset reset = new NodeReset(home);
             Table table = new Table("data", "movesTo");
             for (NodeReset.Move move : reset.plan()) {

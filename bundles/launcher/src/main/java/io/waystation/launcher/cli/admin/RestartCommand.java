@@ -36,32 +36,35 @@ final class RestartCommand extends ConsoleCommand {
         String path = "/nodes/" + ApiClient.encoded(node) + "/restart";
         print(client.get(path), "group", "outcome", "next");
         if (!isDryRun) {
-            long before = self(client).path("startedMs").asLong();
+            long previousStartMs = nodeStatus(client).path("startedMs").asLong();
             JsonNode unused = client.post(path, Map.of());
-            awaitReturn(client, before);
+            awaitRestart(client, previousStartMs);
         }
     }
 
-    private void awaitReturn(ApiClient asked, long before) {
+    private void awaitRestart(ApiClient initialClient, long previousStartMs) {
         long startNs = System.nanoTime();
-        ApiClient client = asked;
+        ApiClient client = initialClient;
         boolean isBack = false;
         while (!isBack) {
-            if (System.nanoTime() - startNs > limit().toNanos()) {
+            if (System.nanoTime() - startNs > timeout().toNanos()) {
                 throw new StartException(
-                        "Node %s is not back after %s s".formatted(node, limit().toSeconds()));
+                        "Node %s is not back after %s s".formatted(node, timeout().toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
             try {
-                isBack = isBack(client, before);
+                isBack = hasRecovered(client, previousStartMs);
             } catch (StartException | ApiException noAnswer) {
-                client = again(client);
+                client = reconnect(client);
             }
         }
     }
 
-    /** The node that is asked can be the one that restarts; sessions end with it. */
-    private ApiClient again(ApiClient client) {
+    /**
+     * Signs in again, because restarting the node that serves the API ends its sessions. Returns
+     * the old client if the node is still down.
+     */
+    private ApiClient reconnect(ApiClient client) {
         try {
             return connect();
         } catch (IOException | StartException | ApiException notYet) {
@@ -69,22 +72,22 @@ final class RestartCommand extends ConsoleCommand {
         }
     }
 
-    private boolean isBack(ApiClient client, long before) {
-        JsonNode self = self(client);
-        if (self.path("startedMs").asLong() == before
+    private boolean hasRecovered(ApiClient client, long previousStartMs) {
+        JsonNode self = nodeStatus(client);
+        if (self.path("startedMs").asLong() == previousStartMs
                 || self.path("state").asText().equals("SILENT")) {
             return false;
         }
         for (JsonNode group : client.get("/broker-groups")) {
-            boolean isAlone = group.path("knowledge").asText().equals("ALONE");
-            if (!isAlone && names(group, "members") && !names(group, "inSync")) {
+            boolean isStandalone = group.path("knowledge").asText().equals("ALONE");
+            if (!isStandalone && listsNode(group, "members") && !listsNode(group, "inSync")) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean names(JsonNode group, String list) {
+    private boolean listsNode(JsonNode group, String list) {
         for (JsonNode each : group.path(list)) {
             if (each.asText().equals(node)) {
                 return true;
@@ -93,7 +96,7 @@ final class RestartCommand extends ConsoleCommand {
         return false;
     }
 
-    private JsonNode self(ApiClient client) {
+    private JsonNode nodeStatus(ApiClient client) {
         for (JsonNode each : client.get("/nodes")) {
             if (each.path("id").asText().equals(node)) {
                 return each;

@@ -61,7 +61,7 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--with",
             paramLabel = "DIR",
             description = "A backup of further groups, taken on another node. Repeatable.")
-    private List<Path> further = new ArrayList<>();
+    private List<Path> additional = new ArrayList<>();
 
     @Option(
             names = "--until",
@@ -119,11 +119,11 @@ final class RestoreCommand implements Callable<Integer> {
         }
         Home home = GlobalOptions.of(spec).home();
         Restore listed = new Restore(home, Settings.load(home.settings(), settings.overrides()));
-        List<Backup> all = read(Stream.concat(Stream.of(directory), further.stream()));
+        List<Backup> all = read(Stream.concat(Stream.of(directory), additional.stream()));
         if (!Boolean.FALSE.equals(withSettings)) {
             StoredBackups.checkSettings(directory);
         }
-        Stream.concat(Stream.of(directory), further.stream())
+        Stream.concat(Stream.of(directory), additional.stream())
                 .flatMap(each -> StoredBackups.warnings(each).stream())
                 .forEach(warning -> System.err.println("Warning: " + warning));
         List<Backup> backups = listed.including(all, Map.of()).select(all);
@@ -132,7 +132,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         home.create(Installation.find());
         try (NodeLock _ =
-                NodeLock.take(home)
+                NodeLock.tryAcquire(home)
                         .orElseThrow(
                                 () ->
                                         new AlreadyRunningException(

@@ -44,7 +44,10 @@ public final class RetentionCommand extends CommandGroup {
         }
     }
 
-    /** A command that can delete unread messages requires one of these options. */
+    /**
+     * The options {@code --dry-run} and {@code --yes}. Commands that can delete unread messages
+     * require exactly one of them.
+     */
     static final class Consent {
         @Option(names = "--dry-run", description = "Only shows what would be deleted.")
         boolean isDryRun;

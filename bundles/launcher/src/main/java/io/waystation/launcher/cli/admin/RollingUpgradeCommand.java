@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** {@code waystation cluster upgrade}. The node coordinates; this command follows its progress. */
+/**
+ * The {@code waystation cluster upgrade} command. A node coordinates the upgrade, and this command
+ * polls its progress.
+ */
 @Command(
         name = "upgrade",
         description = {
@@ -55,7 +58,10 @@ final class RollingUpgradeCommand extends ConsoleCommand {
             description = "Changes nothing; exits with 1 if the upgrade would be refused.")
     private boolean isDryRun;
 
-    /** Null after a failed request: sessions end when the coordinating node restarts. */
+    /**
+     * The client used for polling. Reset to null after a failed request, because sessions end when
+     * the coordinating node restarts.
+     */
     private @Nullable ApiClient session;
 
     @Override
@@ -116,7 +122,7 @@ final class RollingUpgradeCommand extends ConsoleCommand {
             if (phase.equals("RUNNING")) {
                 coordinatedNs = System.nanoTime();
                 if (!message.equals(step)) {
-                    say(message);
+                    printProgress(message);
                 }
                 step = message;
             } else if (phase.equals("FAILED") && isOfThisRun) {
@@ -142,9 +148,10 @@ final class RollingUpgradeCommand extends ConsoleCommand {
                         ? client.post("/cluster/finalize-upgrade", Map.of())
                         : client.get("/cluster");
         int level = levels.path("featureLevel").asInt();
-        say("The cluster is at feature level " + level + ".");
+        printProgress("The cluster is at feature level " + level + ".");
         if (level < levels.path("supportedLevel").asInt()) {
-            say("A downgrade is possible until you run 'waystation cluster finalize-upgrade'.");
+            printProgress(
+                    "A downgrade is possible until you run 'waystation cluster finalize-upgrade'.");
         }
     }
 
@@ -159,7 +166,7 @@ final class RollingUpgradeCommand extends ConsoleCommand {
         print(isJson() ? plan : plan.path("nodes"), "node", "running", "installed");
     }
 
-    private void say(String line) {
+    private void printProgress(String line) {
         err().println(line);
         err().flush();
     }

@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
+/** The {@code waystation send} command. */
 @Command(
         name = "send",
         description = {
@@ -35,8 +36,8 @@ import java.util.concurrent.CompletionException;
         })
 public final class SendCommand extends ClusterCommand {
 
-    /** Sends whose answer is awaited while more lines are read. */
-    private static final int UNANSWERED_MAX = 1_024;
+    /** Maximum number of sends in flight while standard input is read. */
+    private static final int IN_FLIGHT_MAX = 1_024;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Destination topic.")
     private String topic = "";
@@ -80,7 +81,8 @@ public final class SendCommand extends ClusterCommand {
 
     @Override
     public void run(Waystation client) throws IOException {
-        // One try has half the time: what is sent again may be stored twice.
+        // Give each attempt half of the timeout. Shorter attempts would cause more retries, which
+        // can store duplicates.
         ProducerOptions options =
                 ProducerOptions.group(group)
                         .messageBytesMax(MessageLimits.BODY_BYTES_MAX)
@@ -102,19 +104,19 @@ public final class SendCommand extends ClusterCommand {
         // Latin-1 maps each byte to one character and back, whatever the real encoding is.
         BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
-        Queue<CompletableFuture<SendReceipt>> unanswered = new ArrayDeque<>();
+        Queue<CompletableFuture<SendReceipt>> inFlight = new ArrayDeque<>();
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-            unanswered.add(producer.sendAsync(message(line.getBytes(StandardCharsets.ISO_8859_1))));
-            if (unanswered.size() > UNANSWERED_MAX) {
-                add(table, answer(unanswered.remove()));
+            inFlight.add(producer.sendAsync(message(line.getBytes(StandardCharsets.ISO_8859_1))));
+            if (inFlight.size() > IN_FLIGHT_MAX) {
+                add(table, awaitReceipt(inFlight.remove()));
             }
         }
-        while (!unanswered.isEmpty()) {
-            add(table, answer(unanswered.remove()));
+        while (!inFlight.isEmpty()) {
+            add(table, awaitReceipt(inFlight.remove()));
         }
     }
 
-    private static SendReceipt answer(CompletableFuture<SendReceipt> send) {
+    private static SendReceipt awaitReceipt(CompletableFuture<SendReceipt> send) {
         try {
             return send.join();
         } catch (CompletionException e) {
@@ -122,7 +124,10 @@ public final class SendCommand extends ClusterCommand {
         }
     }
 
-    /** The JVM has already replaced the bytes of an argument that it could not decode. */
+    /**
+     * Encodes an argument as UTF-8. Rejects text that contains U+FFFD, which the JVM substitutes
+     * for bytes that it could not decode.
+     */
     private static byte[] argumentBytes(String text) {
         if (text.indexOf('\uFFFD') >= 0) {
             throw new IllegalArgumentException(

@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 
-/** {@code waystation tls}: the cluster's TLS mode and CA. */
+/** The {@code waystation tls} command, which manages the cluster's TLS mode and CA. */
 @Command(
         name = "tls",
         description = "Shows and changes the cluster's TLS mode and CA.",

@@ -50,13 +50,13 @@ public final class TopicCommand extends CommandGroup {
         public void run(Waystation client) {
             Table table = new Table("topic");
             client.admin().topics().stream()
-                    .filter(topic -> all || isUsers(topic))
+                    .filter(topic -> all || isUserTopic(topic))
                     .sorted()
                     .forEach(table::row);
             print(table);
         }
 
-        private static boolean isUsers(String topic) {
+        private static boolean isUserTopic(String topic) {
             return !Names.isSystemTopic(topic)
                     && !Names.isRetryTopic(topic)
                     && !Names.isDlqTopic(topic)
@@ -149,9 +149,9 @@ public final class TopicCommand extends CommandGroup {
     static final class Spread extends ConsoleCommand {
 
         @ArgGroup(multiplicity = "1")
-        private Which which = new Which();
+        private Selection selection = new Selection();
 
-        private static final class Which {
+        private static final class Selection {
             @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
             private @Nullable String topic;
 
@@ -172,7 +172,7 @@ public final class TopicCommand extends CommandGroup {
         @Override
         public void run(ApiClient client) {
             String query = "?groups=" + ApiClient.encoded(String.join(",", groups));
-            String topic = which.topic;
+            String topic = selection.topic;
             if (isDryRun) {
                 show(client.get((topic == null ? "" : path(topic)) + "/spread" + query));
                 return;
@@ -183,16 +183,16 @@ public final class TopicCommand extends CommandGroup {
             } else {
                 topics.add(topic);
             }
-            ArrayNode done = JsonNodeFactory.instance.arrayNode();
+            ArrayNode results = JsonNodeFactory.instance.arrayNode();
             for (String each : topics) {
-                if (which.all) {
+                if (selection.all) {
                     err().println(each);
                     err().flush();
                 }
                 client.post(path(each) + "/spread", Map.of("groups", String.join(",", groups)))
-                        .forEach(done::add);
+                        .forEach(results::add);
             }
-            show(done);
+            show(results);
         }
 
         private static String path(String topic) {
@@ -221,7 +221,7 @@ public final class TopicCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            // One that is not there is told, and not as done.
+            // This call fails for an unknown topic, which would otherwise be reported as deleted.
             client.admin().topicStats(topic);
             client.admin().deleteTopic(topic);
             print(new Table("deleted").row(topic));

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code waystation cluster}: resilience, feature levels and upgrades. */
+/**
+ * The {@code waystation cluster} command, which groups the subcommands for resilience, feature
+ * levels and upgrades.
+ */
 @Command(
         name = "cluster",
         description = "Checks, repairs and upgrades the cluster.",

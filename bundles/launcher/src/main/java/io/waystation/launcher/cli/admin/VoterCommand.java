@@ -65,7 +65,10 @@ public final class VoterCommand extends CommandGroup {
         }
     }
 
-    /** Changes who votes, or only says what that means. */
+    /**
+     * Base class of commands that change the voter set, or preview the change with {@code
+     * --dry-run}.
+     */
     abstract static class ChangeCommand extends ConsoleCommand {
 
         @Parameters(paramLabel = "NODE", arity = "1..*", description = "Name of the node.")
@@ -74,8 +77,8 @@ public final class VoterCommand extends CommandGroup {
         @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
         private boolean isDryRun;
 
-        final void change(ApiClient client, String what) {
-            String path = PATH + "/" + ApiClient.encoded(String.join(",", nodes)) + "/" + what;
+        final void change(ApiClient client, String action) {
+            String path = PATH + "/" + ApiClient.encoded(String.join(",", nodes)) + "/" + action;
             if (isDryRun) {
                 printOne(client.get(path), "voters", "mayFail", "effect", "obstacle");
             } else {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
+/** The {@code waystation drill} command. */
 @Command(
         name = "drill",
         description = {
@@ -34,7 +35,7 @@ import java.util.concurrent.ThreadLocalRandom;
             "Checks for lost, duplicated and reordered messages, and exits with 1 if the strategy's"
                     + " guarantees were violated."
         })
-public final class DrillCommand extends LocalClusterCommand.OnCluster {
+public final class DrillCommand extends LocalClusterCommand.BaseCommand {
 
     @Option(
             names = "--faults",
@@ -105,7 +106,7 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
                     "Runs each node in its own network namespace, so that partitions drop packets"
                             + " and affect name servers too. Linux only; prefix the command with"
                             + " 'unshare --map-root-user --net'.")
-    private boolean apart;
+    private boolean usesNamespaces;
 
     @Option(
             names = "--report",
@@ -120,32 +121,35 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
 
     @Override
     LocalCluster open() {
-        if (keep && (apart || chosen().stream().anyMatch(Fault::isOfNetwork))) {
+        if (keep && (usesNamespaces || selectedFaults().stream().anyMatch(Fault::isOfNetwork))) {
             throw new IllegalArgumentException(
                     "--keep cannot be combined with --apart or network faults");
         }
-        if (hasSites() && (keep || apart || !chosen().stream().allMatch(Fault::isOfSites))) {
+        if (hasSites()
+                && (keep
+                        || usesNamespaces
+                        || !selectedFaults().stream().allMatch(Fault::isOfSites))) {
             throw new IllegalArgumentException(
                     "Site faults cannot be combined with other faults, --keep or --apart");
         }
         Path program = Installation.find().script();
-        return apart
-                ? LocalCluster.createApart(folder(), plan(), program, progress())
-                : LocalCluster.create(folder(), plan(), program, progress());
+        return usesNamespaces
+                ? LocalCluster.createApart(directory(), plan(), program, progress())
+                : LocalCluster.create(directory(), plan(), program, progress());
     }
 
-    private List<Fault> chosen() {
+    private List<Fault> selectedFaults() {
         return faults.stream().map(Fault::of).toList();
     }
 
     private boolean hasSites() {
-        return chosen().stream().anyMatch(Fault::isOfSites);
+        return selectedFaults().stream().anyMatch(Fault::isOfSites);
     }
 
     private Map<String, String> nodeSettings() {
         Map<String, String> all = new HashMap<>(settings.overrides());
-        if (chosen().contains(Fault.KILL_ZONE)) {
-            // A witness has no vote in a Raft group.
+        if (selectedFaults().contains(Fault.KILL_ZONE)) {
+            // A witness has no vote in a Raft group, so the raft strategy needs three full zones.
             all.putIfAbsent(
                     ClusterPlan.ZONES,
                     strategy.equals("raft") ? "east,west,north" : "east,west,witness");
@@ -164,21 +168,27 @@ public final class DrillCommand extends LocalClusterCommand.OnCluster {
 
     @Override
     void run(LocalCluster cluster) {
-        long from = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
+        long effectiveSeed = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
         DrillOptions options =
                 withLossLimit(
                         new DrillOptions(
-                                plan(), chosen(), rounds, from, rate, Duration.ofMinutes(minutes)));
-        progress().accept("seed " + from);
+                                plan(),
+                                selectedFaults(),
+                                rounds,
+                                effectiveSeed,
+                                rate,
+                                Duration.ofMinutes(minutes)));
+        progress().accept("seed " + effectiveSeed);
         try {
-            DrillReport found = new Drill(options, cluster, Map.of(), progress()).run();
-            out().print(found.text());
+            DrillReport result = new Drill(options, cluster, Map.of(), progress()).run();
+            out().print(result.text());
             out().flush();
             if (report != null) {
-                Files.writeString(report, found.json());
+                Files.writeString(report, result.json());
             }
-            if (!found.isGood()) {
-                throw new StartException("The drill has failed; repeat it with --seed " + from);
+            if (!result.isGood()) {
+                throw new StartException(
+                        "The drill has failed; repeat it with --seed " + effectiveSeed);
             }
         } catch (IOException e) {
             throw new StartException("The report cannot be written: " + e, e);

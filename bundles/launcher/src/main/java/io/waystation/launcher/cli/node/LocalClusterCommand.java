@@ -48,22 +48,22 @@ import java.util.function.Consumer;
         })
 public final class LocalClusterCommand extends CommandGroup {
 
-    /** What the commands share. */
-    abstract static class OnCluster implements Callable<Integer> {
+    /** Base class of commands that operate on the local cluster in {@code --dir}. */
+    abstract static class BaseCommand implements Callable<Integer> {
 
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
                 required = true,
                 description = "Directory of the cluster.")
-        private Path folder = Path.of("");
+        private Path directory = Path.of("");
 
         @Spec private @Nullable CommandSpec spec;
 
         abstract void run(LocalCluster cluster);
 
         LocalCluster open() {
-            return LocalCluster.open(folder(), Installation.find().script(), progress());
+            return LocalCluster.open(directory(), Installation.find().script(), progress());
         }
 
         @Override
@@ -77,15 +77,18 @@ public final class LocalClusterCommand extends CommandGroup {
             return ExitCode.OK;
         }
 
-        final Path folder() {
-            return folder.toAbsolutePath().normalize();
+        final Path directory() {
+            return directory.toAbsolutePath().normalize();
         }
 
         final PrintWriter out() {
             return spec().commandLine().getOut();
         }
 
-        /** Lines that tell how far it is, apart from the result. */
+        /**
+         * Returns a sink for progress messages. It writes to standard error to keep them separate
+         * from the result.
+         */
         final Consumer<String> progress() {
             return spec().commandLine().getErr()::println;
         }
@@ -99,8 +102,8 @@ public final class LocalClusterCommand extends CommandGroup {
         }
     }
 
-    /** A command that waits for a node or more to be ready. */
-    abstract static class Starting extends OnCluster {
+    /** Base class of commands that wait for one or more nodes to become ready. */
+    abstract static class StartingCommand extends BaseCommand {
 
         @Option(
                 names = "--timeout",
@@ -109,13 +112,13 @@ public final class LocalClusterCommand extends CommandGroup {
                 description = "How long to wait until it is ready (${DEFAULT-VALUE}).")
         private int timeoutSeconds;
 
-        final Duration limit() {
+        final Duration timeout() {
             return Duration.ofSeconds(timeoutSeconds);
         }
     }
 
-    /** A command about one node. */
-    abstract static class OnNode extends OnCluster {
+    /** Base class of commands that operate on one node. */
+    abstract static class SingleNodeCommand extends BaseCommand {
 
         @Parameters(paramLabel = "NODE", description = "Name of the node, such as n1.")
         private String node = "";
@@ -132,7 +135,7 @@ public final class LocalClusterCommand extends CommandGroup {
                 "Prints a table, then READY with the name servers once every group accepts writes."
                         + " The nodes run until 'local-cluster stop'."
             })
-    static final class Start extends Starting {
+    static final class Start extends StartingCommand {
 
         @Option(
                 names = "--nodes",
@@ -168,9 +171,9 @@ public final class LocalClusterCommand extends CommandGroup {
 
         @Override
         LocalCluster open() {
-            if (!LocalCluster.exists(folder())) {
+            if (!LocalCluster.exists(directory())) {
                 return LocalCluster.create(
-                        folder(), plan(), Installation.find().script(), progress());
+                        directory(), plan(), Installation.find().script(), progress());
             }
             if (nodes != null
                     || sites != null
@@ -180,7 +183,7 @@ public final class LocalClusterCommand extends CommandGroup {
                     || !settings.overrides().isEmpty()) {
                 throw new IllegalArgumentException(
                         "A cluster already exists in "
-                                + folder()
+                                + directory()
                                 + ": specify only --dir to start it, or choose another directory");
             }
             return super.open();
@@ -190,11 +193,11 @@ public final class LocalClusterCommand extends CommandGroup {
             int count = nodes == null ? 3 : nodes;
             int groupCount = groups == null ? count : groups;
             boolean isStandalone = layout() != SiteLayout.ONE && count == 1 && groupCount == 1;
-            String usual = isStandalone ? ClusterPlan.SINGLE : "sync";
+            String defaultStrategy = isStandalone ? ClusterPlan.SINGLE : "sync";
             return new ClusterPlan(
                     count,
                     groupCount,
-                    strategy == null ? usual : strategy,
+                    strategy == null ? defaultStrategy : strategy,
                     settings.overrides(),
                     layout());
         }
@@ -212,9 +215,9 @@ public final class LocalClusterCommand extends CommandGroup {
 
         @Override
         void run(LocalCluster cluster) {
-            cluster.start(limit());
+            cluster.start(timeout());
             show(cluster, out());
-            out().println(ReadyLine.WORD + "nameservers=" + cluster.nameServers());
+            out().println(ReadyLine.PREFIX + "nameservers=" + cluster.nameServers());
             out().flush();
         }
     }
@@ -225,20 +228,20 @@ public final class LocalClusterCommand extends CommandGroup {
                 "Adds a node to the running cluster.",
                 "It has no replica and no vote yet: see 'broker-group add-replica' and 'voter add'."
             })
-    static final class Add extends Starting {
+    static final class Add extends StartingCommand {
         @Override
         void run(LocalCluster cluster) {
-            String node = cluster.add(limit());
+            String node = cluster.add(timeout());
             out().printf(
                             "%s: has joined, and holds no messages yet. To give it a replica of a"
                                 + " broker group:%n  waystation broker-group add-replica GROUP %s"
                                 + " --home %s%n",
-                            node, node, folder().resolve(node));
+                            node, node, directory().resolve(node));
         }
     }
 
     @Command(name = "status", description = "Shows the state of each node and replica.")
-    static final class Status extends OnCluster {
+    static final class Status extends BaseCommand {
 
         @Option(names = "--json", description = "Prints a JSON object instead of a table.")
         private boolean json;
@@ -254,7 +257,7 @@ public final class LocalClusterCommand extends CommandGroup {
     }
 
     @Command(name = "kill", description = "Kills a node (SIGKILL).")
-    static final class Kill extends OnNode {
+    static final class Kill extends SingleNodeCommand {
         @Override
         void run(LocalCluster cluster) {
             cluster.kill(node());
@@ -263,7 +266,7 @@ public final class LocalClusterCommand extends CommandGroup {
     }
 
     @Command(name = "pause", description = "Pauses a node (SIGSTOP).")
-    static final class Pause extends OnNode {
+    static final class Pause extends SingleNodeCommand {
         @Override
         void run(LocalCluster cluster) {
             cluster.pause(node());
@@ -272,7 +275,7 @@ public final class LocalClusterCommand extends CommandGroup {
     }
 
     @Command(name = "resume", description = "Resumes a paused node (SIGCONT).")
-    static final class Resume extends OnNode {
+    static final class Resume extends SingleNodeCommand {
         @Override
         void run(LocalCluster cluster) {
             cluster.resume(node());
@@ -283,12 +286,12 @@ public final class LocalClusterCommand extends CommandGroup {
     @Command(
             name = "restart",
             description = "Starts or restarts one node, or performs a rolling restart.")
-    static final class Restart extends Starting {
+    static final class Restart extends StartingCommand {
 
         @ArgGroup(multiplicity = "1")
-        private Which which = new Which();
+        private Selection selection = new Selection();
 
-        private static final class Which {
+        private static final class Selection {
             @Parameters(paramLabel = "NODE", description = "Name of the node, such as n1.")
             private @Nullable String node;
 
@@ -301,11 +304,11 @@ public final class LocalClusterCommand extends CommandGroup {
 
         @Override
         void run(LocalCluster cluster) {
-            String node = which.node;
-            if (which.rolling || node == null) {
-                cluster.restartRolling(limit());
+            String node = selection.node;
+            if (selection.rolling || node == null) {
+                cluster.restartRolling(timeout());
             } else {
-                cluster.restart(node, limit());
+                cluster.restart(node, timeout());
             }
         }
     }
@@ -316,7 +319,7 @@ public final class LocalClusterCommand extends CommandGroup {
                 "Stops all nodes (SIGTERM) and waits until they have exited.",
                 "Their data is kept for the next 'local-cluster start'."
             })
-    static final class Stop extends OnCluster {
+    static final class Stop extends BaseCommand {
         @Override
         void run(LocalCluster cluster) {
             cluster.stop();

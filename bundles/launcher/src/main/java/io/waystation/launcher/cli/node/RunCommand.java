@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
+/** The {@code waystation run} command. */
 @Command(
         name = "run",
         description = {

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
+/** The {@code waystation setup-code} command. */
 @Command(
         name = "setup-code",
         description = {
@@ -22,7 +23,10 @@ import java.util.concurrent.Callable;
         })
 public final class SetupCodeCommand implements Callable<Integer> {
 
-    /** Which the console makes, for the node's user alone. */
+    /**
+     * Name of the setup code file, which the console creates in the data directory. Only the node's
+     * OS user can read it.
+     */
     public static final String FILE_NAME = "setup-code";
 
     @Spec private @Nullable CommandSpec spec;

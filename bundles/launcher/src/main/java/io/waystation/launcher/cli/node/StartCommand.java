@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
+/** The {@code waystation start} command. */
 @Command(
         name = "start",
         description = {
@@ -38,8 +39,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class StartCommand implements Callable<Integer> {
 
     /**
-     * Puts the node into a session of its own, so that Ctrl-C and the end of a terminal do not
-     * reach it.
+     * Used to run the node in its own session, so that Ctrl-C or closing the terminal does not stop
+     * it.
      */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
@@ -60,7 +61,7 @@ public final class StartCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Installation installation = Installation.find();
         Home home = GlobalOptions.of(spec).home();
-        if (NodeLock.isTaken(home)) {
+        if (NodeLock.isHeld(home)) {
             throw Node.alreadyRunning(home);
         }
         home.create(installation);
@@ -84,15 +85,15 @@ public final class StartCommand implements Callable<Integer> {
     }
 
     private int await(Process node, Home home) throws IOException {
-        long endNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
-        while (System.nanoTime() - endNs < 0) {
-            boolean ended = !node.isAlive();
+        long deadlineNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+        while (System.nanoTime() - deadlineNs < 0) {
+            boolean hasExited = !node.isAlive();
             List<String> lines = outputOf(home);
-            if (lines.stream().anyMatch(line -> line.startsWith(ReadyLine.WORD))) {
+            if (lines.stream().anyMatch(line -> line.startsWith(ReadyLine.PREFIX))) {
                 lines.stream().filter(StartCommand::isForTheOperator).forEach(System.out::println);
                 return ExitCode.OK;
             }
-            if (ended) {
+            if (hasExited) {
                 show(outputOf(home));
                 return node.exitValue() == ExitCode.OK ? ExitCode.FAILED : node.exitValue();
             }
@@ -109,7 +110,7 @@ public final class StartCommand implements Callable<Integer> {
     }
 
     private static boolean isForTheOperator(String line) {
-        return line.startsWith(ReadyLine.WORD) || line.startsWith(Readiness.NOTE_WORD);
+        return line.startsWith(ReadyLine.PREFIX) || line.startsWith(Readiness.NOTE_PREFIX);
     }
 
     private static List<String> outputOf(Home home) throws IOException {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
+/** The {@code waystation status} command. */
 @Command(
         name = "status",
         description = {
@@ -40,44 +41,44 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Home home = GlobalOptions.of(spec).home().requireAccess();
-        boolean running = NodeLock.isTaken(home);
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("running", running);
+        boolean running = NodeLock.isHeld(home);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("running", running);
         if (running) {
             Optional<NodeState> state = NodeState.read(home);
-            facts.put(
+            fields.put(
                     "state",
-                    state.map(NodeState::phase).map(StatusCommand::word).orElse("starting"));
-            state.ifPresent(known -> describe(known, facts));
+                    state.map(NodeState::phase).map(StatusCommand::label).orElse("starting"));
+            state.ifPresent(known -> describe(known, fields));
             String problem = HealthFile.read(home);
             if (!problem.isEmpty()) {
-                facts.replace("state", "ready", "degraded");
-                facts.put("problem", problem);
+                fields.replace("state", "ready", "degraded");
+                fields.put("problem", problem);
             }
         } else {
-            facts.put("state", "stopped");
+            fields.put("state", "stopped");
         }
-        facts.put("home", home.root().toString());
-        System.out.println(json ? Json.of(facts) : table(facts));
+        fields.put("home", home.root().toString());
+        System.out.println(json ? Json.of(fields) : table(fields));
         return running ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private static void describe(NodeState state, Map<String, Object> facts) {
-        facts.put("node", state.node());
-        facts.put("pid", state.pid());
-        facts.put("version", state.version());
-        facts.put("started", state.started().truncatedTo(ChronoUnit.SECONDS).toString());
-        facts.put("upSeconds", Duration.between(state.started(), Instant.now()).toSeconds());
-        facts.putAll(state.roles());
+    private static void describe(NodeState state, Map<String, Object> fields) {
+        fields.put("node", state.node());
+        fields.put("pid", state.pid());
+        fields.put("version", state.version());
+        fields.put("started", state.started().truncatedTo(ChronoUnit.SECONDS).toString());
+        fields.put("upSeconds", Duration.between(state.started(), Instant.now()).toSeconds());
+        fields.putAll(state.roles());
     }
 
-    private static String word(NodeState.Phase phase) {
+    private static String label(NodeState.Phase phase) {
         return phase.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String table(Map<String, Object> facts) {
+    private static String table(Map<String, Object> fields) {
         StringBuilder text = new StringBuilder();
-        facts.forEach(
+        fields.forEach(
                 (key, value) -> {
                     if (!key.equals("running")) {
                         text.append(text.isEmpty() ? "" : System.lineSeparator())

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
+/** The {@code waystation stop} command. */
 @Command(
         name = "stop",
         description = {
@@ -39,11 +40,11 @@ public final class StopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Home home = GlobalOptions.of(spec).home().requireAccess();
-        if (!NodeLock.isTaken(home)) {
+        if (!NodeLock.isHeld(home)) {
             System.out.println("No node is running in " + home.root());
             return ExitCode.OK;
         }
-        long endNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+        long deadlineNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         ProcessHandle node =
                 NodeState.read(home)
                         .flatMap(NodeState::process)
@@ -57,8 +58,8 @@ public final class StopCommand implements Callable<Integer> {
                                                         + " does not identify its process: try"
                                                         + " again, or find it with ps"));
         node.destroy();
-        while (NodeLock.isTaken(home)) {
-            if (System.nanoTime() - endNs >= 0) {
+        while (NodeLock.isHeld(home)) {
+            if (System.nanoTime() - deadlineNs >= 0) {
                 throw new StartException(
                         "The node (pid "
                                 + node.pid()

@@ -40,7 +40,9 @@ final class SupportBundle {
     private static final List<String> ROUTES =
             List.of("status", "nodes", "broker-groups", "alarms", "plugins", "tls");
 
-    /** The rest of a line after a name such as cluster.secret or keyStorePassword. */
+    /**
+     * Matches the rest of a line after a secret's name, such as cluster.secret or keyStorePassword.
+     */
     private static final Pattern ASSIGNED_SECRET =
             Pattern.compile(
                     "(?i)((?:secret|password|token|(?<!\\w)key|[a-z]key)\\w{0,20}"
@@ -61,7 +63,7 @@ final class SupportBundle {
     }
 
     void write() throws IOException {
-        // First, because it finds the secrets to remove from everything else.
+        // Read the settings first, because they yield the secrets to redact from the other entries.
         add("etc/" + Home.SETTINGS_FILE, this::settings);
         add("system.txt", this::system);
         for (String file : FILES) {
@@ -80,7 +82,9 @@ final class SupportBundle {
         add("omitted.txt", () -> String.join("\n", omissions));
     }
 
-    /** Comments and invalid lines may hold secrets too, so only valid settings are shown. */
+    /**
+     * Returns only the valid settings, because comments and invalid lines may contain secrets too.
+     */
     private String settings() throws IOException {
         SettingsFile.Content content = SettingsFile.read(home.settings());
         omissions.addAll(content.problems());

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.zip.ZipOutputStream;
 
+/** The {@code waystation support-bundle} command. */
 @Command(
         name = "support-bundle",
         description = {

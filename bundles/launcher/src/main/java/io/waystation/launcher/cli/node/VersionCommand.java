@@ -8,6 +8,7 @@ import picocli.CommandLine.IVersionProvider;
 
 import java.util.concurrent.Callable;
 
+/** The {@code waystation version} command, which also provides the text for {@code --version}. */
 @Command(name = "version", description = "Prints the versions of Waystation and Java.")
 public final class VersionCommand implements Callable<Integer>, IVersionProvider {
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
+/** The {@code waystation join} command. */
 @Command(
         name = "join",
         description = {

@@ -16,16 +16,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The answers to the setup wizard's questions, from a file and the environment.
+ * The input for an unattended setup, read from a file and the environment.
  *
- * @param values validated and not empty, by key
+ * @param values the validated, non-empty values by key
  */
 record SetupAnswers(Map<String, String> values) {
     static final String ADMIN_NAME = "admin.name";
     static final String ADMIN_PASSWORD = "admin.password";
     static final String INVITATION = "invitation";
 
-    /** The field of the API's request for each key that describes the node. */
+    /** Maps each node-related key to its field in the API request. */
     private static final Map<String, String> FIELDS =
             Map.of(
                     "node.id",
@@ -45,9 +45,9 @@ record SetupAnswers(Map<String, String> values) {
                     .toList();
 
     /**
-     * Combines the sources; written entries override the environment.
+     * Merges both sources. Entries in {@code written} override the environment.
      *
-     * @throws ConfigurationException with every mistake
+     * @throws ConfigurationException listing all validation errors
      */
     static SetupAnswers of(SettingsFile.Content written, Map<String, String> environment) {
         List<String> problems = new ArrayList<>(written.problems());

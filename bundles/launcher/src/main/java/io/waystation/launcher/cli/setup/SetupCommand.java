@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+/** The {@code waystation setup} command. */
 @Command(
         name = "setup",
         description = {

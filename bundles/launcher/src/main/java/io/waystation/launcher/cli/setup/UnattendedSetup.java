@@ -36,7 +36,10 @@ import java.util.concurrent.locks.LockSupport;
 final class UnattendedSetup {
     private static final String PATH = "/node-setup";
 
-    /** A service manager returns before the node's JVM has locked its home. */
+    /**
+     * How long to wait for the node to lock its home directory. A service manager returns before
+     * the node's JVM has done so.
+     */
     private static final Duration LAUNCH_TIMEOUT = Duration.ofSeconds(15);
 
     private final Home home;
@@ -103,14 +106,16 @@ final class UnattendedSetup {
      * Returns the settings that would change; null for a cluster member that matches the request.
      */
     private static @Nullable JsonNode preview(ApiClient client, Map<String, String> request) {
-        JsonNode now = client.get(PATH);
+        JsonNode current = client.get(PATH);
         boolean matches =
                 request.entrySet().stream()
-                        .filter(field -> now.has(field.getKey()))
+                        .filter(field -> current.has(field.getKey()))
                         .allMatch(
                                 field ->
-                                        now.path(field.getKey()).asText().equals(field.getValue()));
-        if (matches && !now.path("standalone").asBoolean()) {
+                                        current.path(field.getKey())
+                                                .asText()
+                                                .equals(field.getValue()));
+        if (matches && !current.path("standalone").asBoolean()) {
             if (request.containsKey(SetupAnswers.INVITATION)) {
                 System.out.println(
                         "The node already belongs to a cluster; the join token was not used.");
@@ -141,7 +146,10 @@ final class UnattendedSetup {
         System.out.println("Created the administrator " + name + ".");
     }
 
-    /** A node without replicas is ready even if it cannot reach the cluster. */
+    /**
+     * Waits until the node sees a controller leader. Readiness is not enough, because a node
+     * without replicas is ready even if it cannot reach the cluster.
+     */
     private void awaitCluster(ApiClient client) {
         long startNs = System.nanoTime();
         while (!seesLeader(client)) {
@@ -163,12 +171,15 @@ final class UnattendedSetup {
     }
 
     /**
-     * @param previous time of the state file before a restart, which keeps the process id
+     * Waits until the node is ready.
+     *
+     * @param previous the state file's modification time before a restart, or null. A restart keeps
+     *     the process id, so only this time distinguishes the new run.
      */
     private NodeState awaitReady(@Nullable FileTime previous) throws IOException {
         long startNs = System.nanoTime();
         while (true) {
-            boolean isRunning = NodeLock.isTaken(home);
+            boolean isRunning = NodeLock.isHeld(home);
             Optional<NodeState> ready = isRunning ? readyState(previous) : Optional.empty();
             if (ready.isPresent()) {
                 return ready.get();

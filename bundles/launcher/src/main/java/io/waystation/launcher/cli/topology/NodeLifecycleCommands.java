@@ -46,7 +46,7 @@ public final class NodeLifecycleCommands {
             execute(client, path(name, "decommission"), Map.of("replacement", replacement));
             long startNs = System.nanoTime();
             while (!isDryRun && !isRemoved(client)) {
-                if (System.nanoTime() - startNs > limit().toNanos()) {
+                if (System.nanoTime() - startNs > timeout().toNanos()) {
                     throw new StartException(
                             "Node "
                                     + name

@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Settings and set-up files as people write them. */
+/** Tests the parsing of hand-written settings and setup files. */
 class SettingsInputTest {
     private static final String SECRET = "Zm9vYmFyYmF6cXV4MTIz";
 
@@ -58,7 +58,7 @@ class SettingsInputTest {
                     cluster.secret = "01234567#89abcdef" | "01234567#89abcdef"
                     cluster.secret: 0123456789abcde= # x | 0123456789abcde=
                     """)
-    void reads(String line, String expected) throws IOException {
+    void parsesValue(String line, String expected) throws IOException {
         assertEquals(expected, load(line).value(SettingsFile.keyOf(line)).toString());
     }
 
@@ -72,7 +72,7 @@ class SettingsInputTest {
                 "broker.defaultQueues = 1k",
                 "cluster.secret = #short"
             })
-    void neitherRoundsNorGuesses(String line) {
+    void rejectsInexactOrAmbiguousValues(String line) {
         assertTrue(problem(line).contains(":1: " + SettingsFile.keyOf(line) + " must be"));
     }
 
@@ -129,7 +129,7 @@ class SettingsInputTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () ->
-                        SettingsEditor.changed(
+                        SettingsEditor.withChanges(
                                 List.of(), Map.of("node.id", "a\nconsole.insecure = true")));
     }
 
