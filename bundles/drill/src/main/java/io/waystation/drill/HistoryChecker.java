@@ -21,7 +21,7 @@ final class HistoryChecker {
     private final List<ObservedMessage> received;
     private final List<ObservedMessage> stored;
     private final Set<String> ordered;
-    private final Map<MessageLabel, List<Place>> places;
+    private final Map<MessageLabel, List<Place>> locations;
     private final Map<Violation, List<String>> violations = new EnumMap<>(Violation.class);
 
     private HistoryChecker(
@@ -33,7 +33,7 @@ final class HistoryChecker {
         this.received = received;
         this.stored = stored;
         this.ordered = ordered;
-        places =
+        locations =
                 stored.stream()
                         .collect(
                                 Collectors.groupingBy(
@@ -87,10 +87,10 @@ final class HistoryChecker {
      */
     static Set<ObservedMessage> absentFrom(
             List<ObservedMessage> stored, Set<ObservedMessage> quarantined) {
-        Map<Place, MessageLabel> byPlace = new HashMap<>();
-        stored.forEach(message -> byPlace.put(message.location(), message.label()));
+        Map<Place, MessageLabel> byLocation = new HashMap<>();
+        stored.forEach(message -> byLocation.put(message.location(), message.label()));
         return quarantined.stream()
-                .filter(message -> !message.label().equals(byPlace.get(message.location())))
+                .filter(message -> !message.label().equals(byLocation.get(message.location())))
                 .collect(Collectors.toSet());
     }
 
@@ -98,7 +98,7 @@ final class HistoryChecker {
         for (Send send : sends) {
             Place acknowledgedAt = send.location();
             if (send.isAcknowledged() && acknowledgedAt != null) {
-                List<Place> found = places.getOrDefault(send.label(), List.of());
+                List<Place> found = locations.getOrDefault(send.label(), List.of());
                 if (found.isEmpty()) {
                     report(Violation.LOST, send.label() + ", at " + acknowledgedAt);
                 } else if (!found.contains(acknowledgedAt)) {
@@ -118,7 +118,7 @@ final class HistoryChecker {
         Map<MessageLabel, Send> byLabel = new HashMap<>();
         sends.forEach(send -> byLabel.put(send.label(), send));
         long duplicates = 0;
-        for (Map.Entry<MessageLabel, List<Place>> entry : places.entrySet()) {
+        for (Map.Entry<MessageLabel, List<Place>> entry : locations.entrySet()) {
             Send send = byLabel.get(entry.getKey());
             if (send == null) {
                 report(Violation.NEVER_SENT, entry.getKey() + ", at " + entry.getValue());
@@ -151,26 +151,26 @@ final class HistoryChecker {
     }
 
     private static String lane(Send send) {
-        Place place = send.location();
-        return place == null
+        Place location = send.location();
+        return location == null
                 ? ""
-                : send.label().producer() + " " + place.group() + " " + place.queue();
+                : send.label().producer() + " " + location.group() + " " + location.queue();
     }
 
     private static long offset(Send send) {
-        Place place = send.location();
-        return place == null ? -1 : place.offset();
+        Place location = send.location();
+        return location == null ? -1 : location.offset();
     }
 
     private void checkReceived(Set<ObservedMessage> quarantined) {
-        Map<Place, MessageLabel> byPlace = new HashMap<>();
-        stored.forEach(message -> byPlace.put(message.location(), message.label()));
+        Map<Place, MessageLabel> byLocation = new HashMap<>();
+        stored.forEach(message -> byLocation.put(message.location(), message.label()));
         Set<MessageLabel> labels =
                 Stream.concat(received.stream(), quarantined.stream())
                         .map(ObservedMessage::label)
                         .collect(Collectors.toSet());
         for (ObservedMessage message : received) {
-            MessageLabel current = byPlace.get(message.location());
+            MessageLabel current = byLocation.get(message.location());
             if (!message.label().equals(current)) {
                 report(
                         Violation.READ_DIFFERENTLY,

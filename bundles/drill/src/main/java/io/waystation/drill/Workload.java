@@ -136,8 +136,8 @@ final class Workload implements AutoCloseable {
     private void sendExternal(OtherProducer other, MessageLabel label) {
         Send send = history.begin(label);
         try {
-            Place place = other.send(topic, label.body(BODY_LENGTH));
-            history.end(send.acknowledged(place, true, System.nanoTime()));
+            Place location = other.send(topic, label.body(BODY_LENGTH));
+            history.end(send.acknowledged(location, true, System.nanoTime()));
         } catch (RuntimeException notAcknowledged) {
             history.end(send.failed(true, System.nanoTime()));
         }
@@ -168,7 +168,7 @@ final class Workload implements AutoCloseable {
 
     private static Send acknowledged(Send send, SendReceipt receipt) {
         return send.acknowledged(
-                place(receipt.queue(), receipt.offset()), receipt.resent(), System.nanoTime());
+                location(receipt.queue(), receipt.offset()), receipt.resent(), System.nanoTime());
     }
 
     private void receive(ReceivedMessage message) {
@@ -178,11 +178,11 @@ final class Workload implements AutoCloseable {
     static ObservedMessage observe(ReceivedMessage message) {
         return new ObservedMessage(
                 MessageLabel.ofBody(message.text()),
-                place(message.queue(), message.offset()),
+                location(message.queue(), message.offset()),
                 System.nanoTime());
     }
 
-    private static Place place(MessageQueue queue, long offset) {
+    private static Place location(MessageQueue queue, long offset) {
         return new Place(queue.brokerName(), queue.queueId(), offset);
     }
 

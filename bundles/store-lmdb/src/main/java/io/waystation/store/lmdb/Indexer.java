@@ -70,14 +70,14 @@ final class Indexer {
     synchronized boolean apply(long index, @Nullable BatchRecord record, StateChanges changes) {
         Check.that(
                 index == progress.appliedIndex() + 1,
-                "frame %s applied behind %s",
+                "frame %s applied after %s",
                 index,
                 progress.appliedIndex());
         Generation generation = active();
         long end = progress.appliedPosition();
         int messages = 0;
         if (record != null) {
-            Check.that(record.follows(end), "record %s behind %s", record.position(), end);
+            Check.that(record.follows(end), "record %s does not follow %s", record.position(), end);
             if (record.contains(EntryKind.HOLE)) {
                 gaps.add(end, record.position(), changes);
             }

@@ -16,35 +16,35 @@ enum OmittedSafeguard {
      * Omits the journal's fsync, so frames are reported as durable when they have only been
      * written.
      */
-    FORCE_OF_JOURNAL,
+    JOURNAL_FSYNC,
     /**
      * Omits the fsync of the journal's directory, so the journal continues in a file whose name is
      * not durable.
      */
-    FORCE_OF_JOURNAL_FOLDER,
+    JOURNAL_DIRECTORY_FSYNC,
     /** Omits LMDB's fsync, so the state can refer to data that the segments may lose. */
-    FORCE_OF_LMDB,
+    LMDB_FSYNC,
     /**
      * Omits the synchronous write of LMDB's meta page, so a commit is not durable when it returns.
      */
-    WRITE_THROUGH_OF_LMDB_META,
-    FORCE_OF_SEGMENT_FOLDER,
-    FORCE_OF_GROUP_FOLDER,
+    LMDB_META_WRITE_THROUGH,
+    SEGMENTS_DIRECTORY_FSYNC,
+    GROUP_DIRECTORY_FSYNC,
     CHAIN;
 
     Predicate<DiskOperation> dropped() {
         return switch (this) {
             case NONE, CHAIN -> operation -> false;
-            case FORCE_OF_JOURNAL -> OmittedSafeguard::isJournalFsync;
-            case FORCE_OF_JOURNAL_FOLDER -> operation -> isDirectoryFsync(operation, "journal");
-            case FORCE_OF_LMDB ->
+            case JOURNAL_FSYNC -> OmittedSafeguard::isJournalFsync;
+            case JOURNAL_DIRECTORY_FSYNC -> operation -> isDirectoryFsync(operation, "journal");
+            case LMDB_FSYNC ->
                     operation ->
                             operation instanceof DiskOperation.Force
                                     && operation.path().endsWith("data.mdb");
-            case WRITE_THROUGH_OF_LMDB_META ->
+            case LMDB_META_WRITE_THROUGH ->
                     operation -> operation instanceof DiskOperation.ForceWrite;
-            case FORCE_OF_SEGMENT_FOLDER -> operation -> isDirectoryFsync(operation, "segments");
-            case FORCE_OF_GROUP_FOLDER -> operation -> isDirectoryFsync(operation, "cut");
+            case SEGMENTS_DIRECTORY_FSYNC -> operation -> isDirectoryFsync(operation, "segments");
+            case GROUP_DIRECTORY_FSYNC -> operation -> isDirectoryFsync(operation, "cut");
         };
     }
 
@@ -54,7 +54,7 @@ enum OmittedSafeguard {
 
     /** Returns whether the resulting disk image can make LMDB crash the process. */
     boolean canCrashProcess() {
-        return this == FORCE_OF_LMDB;
+        return this == LMDB_FSYNC;
     }
 
     private static boolean isJournalFsync(DiskOperation operation) {

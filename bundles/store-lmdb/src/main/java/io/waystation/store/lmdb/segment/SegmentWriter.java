@@ -30,7 +30,7 @@ final class SegmentWriter {
             return before;
         }
         Check.that(
-                part.firstIndex() <= from, "flush begins at %s behind %s", part.firstIndex(), from);
+                part.firstIndex() <= from, "flush begins at %s, after %s", part.firstIndex(), from);
         ChunkWriter chunks = new ChunkWriter(txn, before, staging);
         frames.forEach(from, part.lastIndex(), chunks);
         chunks.endChunk();

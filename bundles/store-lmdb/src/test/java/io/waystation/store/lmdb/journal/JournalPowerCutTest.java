@@ -48,32 +48,32 @@ final class JournalPowerCutTest {
     /** A safeguard that is omitted, to prove that the test detects its absence. */
     enum OmittedSafeguard {
         NONE,
-        FORCE_OF_FRAMES,
-        FORCE_OF_FILE_HEADER,
-        FORCE_OF_FOLDER_AFTER_NEW_FILE,
-        FORCE_OF_FOLDER_AFTER_RECYCLING,
-        FORCE_OF_START_COUNT,
-        FORCE_OF_FACT,
+        FRAME_FSYNC,
+        FILE_HEADER_FSYNC,
+        DIRECTORY_FSYNC_AFTER_NEW_FILE,
+        DIRECTORY_FSYNC_AFTER_RECYCLING,
+        START_FILE_FSYNC,
+        METADATA_FSYNC,
         CHAIN,
-        RAISED_START_COUNT;
+        NEW_INCARNATION;
 
         Predicate<DiskOperation> dropped() {
             return switch (this) {
-                case FORCE_OF_FRAMES -> forceOf("journal-");
-                case FORCE_OF_FILE_HEADER ->
+                case FRAME_FSYNC -> forceOf("journal-");
+                case FILE_HEADER_FSYNC ->
                         forceOf("spare-").and(operation -> !nameOf(operation).endsWith(".tmp"));
-                case FORCE_OF_FOLDER_AFTER_NEW_FILE -> new AfterRename("journal-");
-                case FORCE_OF_FOLDER_AFTER_RECYCLING -> new AfterRename("spare-");
-                case FORCE_OF_START_COUNT -> forceOf("journal.start");
-                case FORCE_OF_FACT -> forceOf("meta-");
-                case NONE, CHAIN, RAISED_START_COUNT -> operation -> false;
+                case DIRECTORY_FSYNC_AFTER_NEW_FILE -> new AfterRename("journal-");
+                case DIRECTORY_FSYNC_AFTER_RECYCLING -> new AfterRename("spare-");
+                case START_FILE_FSYNC -> forceOf("journal.start");
+                case METADATA_FSYNC -> forceOf("meta-");
+                case NONE, CHAIN, NEW_INCARNATION -> operation -> false;
             };
         }
 
         ChainRule rule() {
             return switch (this) {
                 case CHAIN -> new Unchained.NoChain();
-                case RAISED_START_COUNT ->
+                case NEW_INCARNATION ->
                         new ChainRule() {
                             @Override
                             long nextIncarnation(long incarnation) {
