@@ -32,8 +32,7 @@ import java.util.stream.Stream;
  * RocketMQ's clients refresh their routes only every 30 seconds. During an election, sends wait for
  * the new master. Thread-safe and non-blocking.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // each callback responds to its request on success
-// and failure
+@SuppressWarnings("FutureReturnValueIgnored") // each callback always responds
 public final class SendForwarder implements AutoCloseable {
     /**
      * How long a send waits for a master: longer than an election, and shorter than the timeout of
