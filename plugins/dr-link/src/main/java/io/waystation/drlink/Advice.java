@@ -2,7 +2,7 @@ package io.waystation.drlink;
 
 import io.waystation.spi.GroupName;
 
-/** The commands that status details, alarms and errors name. */
+/** Formats the CLI commands that status details, alarms and errors recommend. */
 final class Advice {
     private Advice() {}
 

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The link on one node; runs from construction until it is closed. Thread-safe. */
+/**
+ * The disaster-recovery link of one node, which runs from construction until it is closed.
+ * Thread-safe.
+ */
 public final class DrLink implements DisasterRecovery, AutoCloseable {
     private static final long SCAN_INTERVAL_MS = 200;
     private static final long FOLLOWED_INTERVAL_MS = 1_000;
@@ -29,7 +32,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     private final Topology topology;
     private final Bandwidth bandwidth;
     private final LinkServer server;
-    private final IsolationWatch isolation;
+    private final IsolationMonitor isolation;
     private final Workers pollers = new Workers();
     private final Workers scanner = new Workers();
     private final Map<GroupName, GroupLink> links = new ConcurrentHashMap<>();
@@ -43,7 +46,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
         this.options = options;
         this.host = host;
         topology = new Topology(options, keys);
-        isolation = new IsolationWatch(options, topology, host);
+        isolation = new IsolationMonitor(options, topology, host);
         bandwidth = new Bandwidth(options.limits().bytesPerSecond());
         SiteVoter voter =
                 new SiteVoter(
@@ -79,7 +82,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
         }
     }
 
-    /** Follows the replicas that are added to and removed from this node. */
+    /** Starts and stops group links as replicas are added to and removed from this node. */
     private void scan() {
         List<SiteGroup> current = host.groups().list();
         for (GroupLink link : List.copyOf(links.values())) {
@@ -125,10 +128,10 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     public DisasterRecovery.Transition switchover(GroupName group, String site) {
         return master(group, site).isPrimary()
                 ? scanner.retry(WRITABLE_TIMEOUT_MS, () -> unchanged(master(group, site)))
-                : handingOver(group, site).remote().switchover(group);
+                : switchoverSource(group, site).remote().switchover(group);
     }
 
-    private Sighting handingOver(GroupName group, String toSite) {
+    private ReplicaView switchoverSource(GroupName group, String toSite) {
         String from = options.otherThan(toSite);
         return topology.master(from, group)
                 .orElseThrow(
@@ -150,7 +153,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
 
     @Override
     public DisasterRecovery.Transition failover(GroupName group, String site) {
-        Sighting target = master(group, site);
+        ReplicaView target = master(group, site);
         return target.isPrimary() && target.isWritable()
                 ? unchanged(target)
                 : target.remote().failover(group);
@@ -158,29 +161,33 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
 
     @Override
     public void reseed(GroupName group, String site) {
-        Sighting target = master(group, site);
-        Sighting source = topology.requireMaster(options.otherThan(site), group);
+        ReplicaView target = master(group, site);
+        ReplicaView source = topology.requireMaster(options.otherThan(site), group);
         if (!target.isPrimary() && !source.isWritable()) {
             boolean isPromoted = source.remote().failover(group).changed();
             if (isPromoted
                     && target.status().epoch().isLinked()
                     && master(group, source.node().site()).status().epoch().logId()
                             == target.status().epoch().logId()) {
-                // The target follows a later epoch of its own log without an order.
+                // The target automatically follows a later epoch of its own log, so it needs no
+                // reseed request.
                 return;
             }
         }
         target.remote().reseed(group);
     }
 
-    private Sighting master(GroupName group, String site) {
+    private ReplicaView master(GroupName group, String site) {
         options.requireSite(site);
         topology.refresh();
         return topology.requireMaster(site, group);
     }
 
-    /** Fails with {@code RETRY} unless the target accepts writes. */
-    private static DisasterRecovery.Transition unchanged(Sighting target) {
+    /**
+     * Returns a result that reports no change, or fails with {@code RETRY} if the target does not
+     * accept writes.
+     */
+    private static DisasterRecovery.Transition unchanged(ReplicaView target) {
         if (!target.isWritable()) {
             throw new WaystationException(
                     WaystationException.Category.RETRY,

@@ -40,13 +40,16 @@ import java.util.concurrent.TimeUnit;
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DrLinkComponent {
-    /** Well above the time of a local election. Not a setting: all nodes must agree on it. */
+    /**
+     * The duration of a site lease, well above the time of a local election. It is not a setting,
+     * because all nodes must use the same value.
+     */
     private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final @Nullable DrLink link;
     private final @Nullable ServiceRegistration<DisasterRecovery> registration;
 
-    /** Absent on a node without a broker. */
+    /** The node's broker groups, or null on a node without a broker. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable SiteGroups groups;
 
@@ -59,7 +62,10 @@ public final class DrLinkComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable DiskHealth disk;
 
-    /** The node's settings, validated by the launcher; DS turns {@code _} into {@code .}. */
+    /**
+     * The node's settings, validated by the launcher. Declarative Services maps {@code _} in a
+     * method name to {@code .} in the key.
+     */
     public @interface Settings {
         String node_id();
 

@@ -17,32 +17,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Promotes a site without the other's consent; runs on that site's master. Thread-safe. */
+/**
+ * Promotes this site to primary without the other site's cooperation. Runs on this site's master.
+ * Thread-safe.
+ */
 final class Failover {
-    /** Longer than a lease. */
+    /** The timeout of a manual failover, which is longer than a site lease. */
     private static final long TIMEOUT_MS = 20_000;
 
     private final LinkContext context;
-    private final PrimaryWatch primary;
+    private final PrimaryMonitor primary;
     private final Seeding seeding;
     private final NewGroups newGroups;
 
     /**
-     * The number that an earlier attempt of this order chose, and may have asked the voters for.
+     * The epoch number that an earlier attempt of the current failover chose, and may already have
+     * sent to the voters.
      */
     private volatile int chosenEpoch;
 
     private boolean wasPeerReachable;
     private long peerReturnedNs;
 
-    Failover(LinkContext context, PrimaryWatch primary, Seeding seeding, NewGroups newGroups) {
+    Failover(LinkContext context, PrimaryMonitor primary, Seeding seeding, NewGroups newGroups) {
         this.context = context;
         this.primary = primary;
         this.seeding = seeding;
         this.newGroups = newGroups;
     }
 
-    /** Promotes on an operator's order, whatever is lost, and returns once writes are accepted. */
+    /**
+     * Promotes this site at an operator's request, regardless of data loss. Returns once the site
+     * accepts writes.
+     */
     DisasterRecovery.Transition run() {
         context.topology().refresh();
         SiteStatus own = context.status();
@@ -62,7 +69,7 @@ final class Failover {
 
     private void requirePromotable(SiteStatus own) {
         long end = own.committed().position();
-        // The only record of a mirror that is seeded for the first time is its stale mark.
+        // During its first seeding, a mirror's only record is the marker that its log is stale.
         boolean isEmpty =
                 end == 0
                         || (own.role() == SiteRole.STALE
@@ -86,17 +93,20 @@ final class Failover {
                 context.options().peerSite());
     }
 
-    private static boolean outranks(Sighting peer, SiteStatus own) {
+    private static boolean outranks(ReplicaView peer, SiteStatus own) {
         return own.epoch().isLinked()
                 ? peer.isPrimary() && peer.status().epoch().logId() == own.epoch().logId()
                 : peer.isPrimary() || peer.isWritable();
     }
 
-    /** Fails with {@code RETRY} until this site accepts writes. */
+    /**
+     * Performs one attempt of the failover. Fails with {@code RETRY} until this site accepts
+     * writes.
+     */
     private synchronized SiteEpoch advance(SiteEpoch initial) {
         SiteStatus own = context.status();
         if (own.role() == SiteRole.PRIMARY && context.options().witness() != null) {
-            // The lease alone excludes the other site, so the wait after a restart can end.
+            // The lease is enough to exclude the other site, so the wait after a restart can end.
             context.group().authority().observe(own.epoch().number(), "", "");
         }
         if (own.role() == SiteRole.STALE) {
@@ -147,9 +157,10 @@ final class Failover {
     }
 
     /**
-     * A current mirror is the only possible successor of its epoch. Any other log may have missed a
-     * promotion that nobody has heard of, so it skips one number. The sites then use numbers of
-     * different parity, and so never start the same epoch.
+     * Returns the number of the new epoch. A mirror in the latest epoch is its only possible
+     * successor, and uses the next number. Any other log may have missed an unreported promotion,
+     * so it skips a number. The two sites then use numbers of different parity, and never start the
+     * same epoch.
      */
     private int nextEpoch(SiteStatus own, long logId) {
         int latest =
@@ -157,7 +168,7 @@ final class Failover {
                         own.epoch().number(),
                         peerStatus(logId).map(peer -> peer.epoch().number()).orElse(0));
         SiteQuorum quorum = context.topology().quorum(context.options().site()).orElse(null);
-        while (quorum != null && Workers.await(quorum.knowsEpochAfter(logId, latest))) {
+        while (quorum != null && Workers.await(quorum.hasSeenEpochAfter(logId, latest))) {
             latest++;
         }
         if (own.role() == SiteRole.MIRROR && latest == own.epoch().number()) {
@@ -173,7 +184,7 @@ final class Failover {
 
     private Optional<SiteStatus> peerStatus(long logId) {
         return context.lastKnownPeer()
-                .map(Sighting::status)
+                .map(ReplicaView::status)
                 .filter(peer -> peer.epoch().logId() == logId);
     }
 
@@ -188,7 +199,7 @@ final class Failover {
                 || own.role() != SiteRole.MIRROR) {
             return;
         }
-        // An expired lease proves nothing about a primary that writes without one.
+        // An expired lease proves nothing if the primary writes without a lease.
         boolean isLeased =
                 context.lastKnownPeer()
                         .filter(
@@ -214,8 +225,9 @@ final class Failover {
     }
 
     /**
-     * A returning primary gets one lease period to obtain its lease. Otherwise a mirror that was
-     * too far behind would fetch until the loss is within the limit, and then drop the rest.
+     * Returns whether the primary became reachable within the last lease period, which it gets to
+     * renew its lease. Otherwise a mirror that was too far behind would fetch until the loss is
+     * within the limit, take over, and drop the rest.
      */
     private boolean hasPeerJustReturned() {
         boolean isReachable = context.peer().isPresent();

@@ -8,7 +8,7 @@ import io.waystation.spi.site.SiteStatus;
 /** Describes what a failover keeps and loses, from the latest reports. Thread-safe. */
 record FailoverPreviews(LinkOptions options, Topology topology) {
     DisasterRecovery.FailoverPreview of(GroupName group, String site) {
-        Sighting target = topology.master(site, group).orElse(null);
+        ReplicaView target = topology.master(site, group).orElse(null);
         if (target == null) {
             return new DisasterRecovery.FailoverPreview(
                     group, site, -1, -1, topology.noMaster(site, group) + ".");
@@ -57,7 +57,7 @@ record FailoverPreviews(LinkOptions options, Topology topology) {
         };
     }
 
-    private long lostMessages(Sighting target, String otherSite) {
+    private long lostMessages(ReplicaView target, String otherSite) {
         return topology.lastKnown(otherSite, target.group().name())
                 .filter(peer -> peer.isPrimary() && target.hasPrefixOf(peer.status().epoch()))
                 .map(peer -> peer.status().committed())

@@ -12,14 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Remembers across restarts that the other site has returned after a failover, so that a cut link
- * is not mistaken for its loss. Each such epoch has an empty file. Used without a witness only.
- * Thread-safe if one thread records.
+ * Persists that the other site has rejoined after a failover, so that a later network partition is
+ * not mistaken for the loss of that site. Each such epoch is recorded as an empty file. Used only
+ * without a witness. Thread-safe if a single thread calls {@link #record}.
  */
 record FollowedEpochs(LinkOptions options, Topology topology) {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedEpochs.class);
 
-    /** Records each epoch that began with a failover to this site and that the other site is in. */
+    /**
+     * Records each epoch that started with a failover to this site and that the other site has
+     * joined.
+     */
     void record() {
         for (GroupName group : topology.groups()) {
             topology.lastKnown(options.peerSite(), group)

@@ -6,13 +6,14 @@ import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 
 /**
- * Finds how much of this replica's log the other site has. Positions and site epochs prove nothing,
- * because a restored or rolled-back site uses them again. Thread-safe; blocks.
+ * Finds the longest common prefix of this replica's log and the other site's. Equal positions and
+ * site epochs prove nothing, because a restored or rolled-back site reuses them. Thread-safe;
+ * blocks.
  *
  * @param other the other site's master
  */
-record ForkSearch(LinkContext context, Sighting other) {
-    /** Nothing is proven to be at the other site. */
+record ForkSearch(LinkContext context, ReplicaView other) {
+    /** The result if no common prefix could be proven. */
     static final long UNKNOWN = -1;
 
     /** Returns the position up to which both logs are proven identical, or {@link #UNKNOWN}. */
@@ -30,7 +31,10 @@ record ForkSearch(LinkContext context, Sighting other) {
         return bisect(own.endPosition());
     }
 
-    /** Compares record checksums, with at most one request for each bit of a position. */
+    /**
+     * Finds the common prefix by a binary search on record checksums, with at most one request per
+     * bit of the position.
+     */
     private long bisect(long endPosition) {
         long common = UNKNOWN;
         long low = 1;

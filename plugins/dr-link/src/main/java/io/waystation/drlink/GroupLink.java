@@ -28,27 +28,27 @@ final class GroupLink implements AutoCloseable {
     private static final long ERROR_BACKOFF_MS = 2_000;
 
     private final LinkContext context;
-    private final PrimaryWatch primary;
+    private final PrimaryMonitor primary;
     private final MirrorFetcher fetcher;
     private final Seeding seeding;
     private final SnapshotExport snapshots;
     private final NewGroups newGroups;
     private final Failover failover;
-    private final AvailabilityWatch availability;
-    private final SplitBrainWatch splitBrain;
+    private final AvailabilityMonitor availability;
+    private final SplitBrainMonitor splitBrain;
     private final AtomicReference<String> controlProblem = new AtomicReference<>("");
     private final AtomicReference<String> transferProblem = new AtomicReference<>("");
 
     GroupLink(LinkContext context) {
         this.context = context;
-        primary = new PrimaryWatch(context);
+        primary = new PrimaryMonitor(context);
         fetcher = new MirrorFetcher(context);
         seeding = new Seeding(context);
         snapshots = new SnapshotExport(context);
         newGroups = new NewGroups(context);
         failover = new Failover(context, primary, seeding, newGroups);
-        availability = new AvailabilityWatch(context);
-        splitBrain = new SplitBrainWatch(context);
+        availability = new AvailabilityMonitor(context);
+        splitBrain = new SplitBrainMonitor(context);
         context.workers().repeat("dr-control-" + context.name(), STEP_INTERVAL_MS, this::control);
         context.workers().repeat("dr-transfer-" + context.name(), STEP_INTERVAL_MS, this::transfer);
     }
@@ -98,7 +98,7 @@ final class GroupLink implements AutoCloseable {
             context.group().status().ifPresent(this::control);
             controlProblem.set("");
         } catch (WaystationException e) {
-            note(controlProblem, e);
+            recordProblem(controlProblem, e);
         }
     }
 
@@ -112,7 +112,8 @@ final class GroupLink implements AutoCloseable {
                                         .authority()
                                         .observeFeatureLevel(peer.status().featureLevel()));
         try {
-            // Before the startup wait ends, so that a new group's log begins with its first epoch.
+            // Link before the startup wait ends, so that a new group's log starts with its first
+            // epoch.
             context.peer().ifPresent(peer -> linkIfNew(own, peer.status()));
         } finally {
             observePeer(own);
@@ -129,7 +130,7 @@ final class GroupLink implements AutoCloseable {
                                     options.peerSite(),
                                     Advice.failover(options.site(), context.name())));
         }
-        // The voters bound the loss only for a prefix of the primary's log.
+        // The voters can limit the data loss only if this log is a prefix of the primary's.
         if (!fetcher.hasDiverged(own)) {
             failover.promoteIfPrimaryIsLost();
         }
@@ -155,21 +156,22 @@ final class GroupLink implements AutoCloseable {
 
     private void observePeer(SiteStatus own) {
         SiteAuthority authority = context.group().authority();
-        Optional<Sighting> master = context.peer();
-        Optional<Sighting> known = master.or(context::lastKnownPeer);
+        Optional<ReplicaView> master = context.peer();
+        Optional<ReplicaView> known = master.or(context::lastKnownPeer);
         if (known.isEmpty()) {
             return;
         }
         SiteStatus peer = known.get().status();
         boolean isSameLog = !own.epoch().isLinked() || own.epoch().logId() == peer.epoch().logId();
         int epoch = isSameLog ? peer.epoch().number() : 0;
-        // Any replica proves a later epoch, but only a master proves that there is none.
+        // Any replica can prove that a later epoch exists, but only a master can prove that none
+        // does.
         boolean isAboutToLink =
                 own.role() == SiteRole.UNLINKED
                         && !own.isMaster()
                         && own.committed().position() == 0;
         if ((master.isPresent() && !isAboutToLink) || epoch > own.epoch().number()) {
-            boolean serves = isSameLog && master.filter(Sighting::isPrimary).isPresent();
+            boolean serves = isSameLog && master.filter(ReplicaView::isPrimary).isPresent();
             authority.observe(epoch, serves ? peer.address() : "", known.get().node().zone());
         }
     }
@@ -184,13 +186,13 @@ final class GroupLink implements AutoCloseable {
             }
             progressed.run();
         } catch (WaystationException e) {
-            note(transferProblem, e);
+            recordProblem(transferProblem, e);
             context.workers()
                     .pause(e.category() == Category.RETRY ? STEP_INTERVAL_MS : ERROR_BACKOFF_MS);
         }
     }
 
-    private void note(AtomicReference<String> problem, WaystationException failure) {
+    private void recordProblem(AtomicReference<String> problem, WaystationException failure) {
         String message = String.valueOf(failure.getMessage());
         if (!message.equals(problem.getAndSet(message)) && context.workers().pause(0)) {
             LOG.warn("DR link of group {}: {}", context.name(), message);

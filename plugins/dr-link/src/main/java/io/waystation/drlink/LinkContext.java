@@ -10,7 +10,7 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** What the parts of one replica's link share. */
+/** The dependencies that the components of one replica's link share. */
 record LinkContext(
         SiteGroup group,
         LinkOptions options,
@@ -32,15 +32,15 @@ record LinkContext(
     }
 
     /** Returns the reachable master at the other site. */
-    Optional<Sighting> peer() {
+    Optional<ReplicaView> peer() {
         return topology.master(options.peerSite(), name());
     }
 
-    Sighting requirePeer() {
+    ReplicaView requirePeer() {
         return topology.requireMaster(options.peerSite(), name());
     }
 
-    Optional<Sighting> lastKnownPeer() {
+    Optional<ReplicaView> lastKnownPeer() {
         return topology.lastKnown(options.peerSite(), name());
     }
 }

@@ -9,9 +9,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the link uses of its node. Services can come and go, so they are looked up on each use.
+ * The node's services that the link uses. They can be registered and unregistered at run time, so
+ * they are looked up on each use.
  *
- * @param zone of the node
+ * @param zone the node's zone
  */
 public record LinkHost(
         String zone,

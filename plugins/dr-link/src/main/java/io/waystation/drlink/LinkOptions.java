@@ -14,10 +14,10 @@ import java.util.TreeSet;
 /**
  * The settings of the link on one node.
  *
- * @param site of this node, or {@link #WITNESS}
+ * @param site this node's site, or {@link #WITNESS}
  * @param sites the link addresses of all nodes of both sites; empty on the witness
- * @param witness null if failover is manual
- * @param votes directory for this node's votes
+ * @param witness the address of the witness, or null if failover is manual
+ * @param votes the directory for this node's votes
  */
 public record LinkOptions(
         NodeId node,
@@ -34,9 +34,10 @@ public record LinkOptions(
      * The limits of the link.
      *
      * @param lagBytesMax the recovery-point limit of each group
-     * @param lagAction what a primary does at that limit
-     * @param bytesPerSecond that this node receives from the other site; 0 for no limit
-     * @param leaseNs duration of a site lease; must be the same on all nodes
+     * @param lagAction the primary's action at that limit
+     * @param bytesPerSecond the maximum rate at which this node receives from the other site, or 0
+     *     for no limit
+     * @param leaseNs the duration of a site lease, which must be the same on all nodes
      */
     public record Limits(long lagBytesMax, LagAction lagAction, long bytesPerSecond, long leaseNs) {
         boolean refusesWrites() {
@@ -52,7 +53,10 @@ public record LinkOptions(
     public enum LagAction {
         /** Only raises an alarm. */
         ALARM,
-        /** Delays writes increasingly from half of the limit on, and refuses them at the limit. */
+        /**
+         * Delays writes increasingly once the lag exceeds half of the limit, and refuses them at
+         * the limit.
+         */
         THROTTLE,
         /** Refuses writes at the limit. */
         REFUSE

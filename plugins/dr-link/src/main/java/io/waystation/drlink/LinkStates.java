@@ -26,7 +26,7 @@ record LinkStates(LinkOptions options, Topology topology) {
     private record Condition(String state, String detail) {}
 
     DisasterRecovery.LinkState of(GroupName group) {
-        List<Sighting> known =
+        List<ReplicaView> known =
                 options.sites().keySet().stream()
                         .flatMap(site -> topology.lastKnown(site, group).stream())
                         .toList();
@@ -73,15 +73,18 @@ record LinkStates(LinkOptions options, Topology topology) {
                         .collect(Collectors.joining(". ")));
     }
 
-    /** Returns what an operator can do if the sites cannot agree on a primary; otherwise empty. */
+    /**
+     * Returns advice for the operator if the sites cannot agree on a primary, or an empty string
+     * otherwise.
+     */
     private String advice(GroupName group) {
-        List<Sighting> masters =
+        List<ReplicaView> masters =
                 options.sites().keySet().stream()
                         .sorted()
                         .flatMap(site -> topology.master(site, group).stream())
                         .toList();
         if (masters.size() == 1) {
-            Sighting only = masters.getFirst();
+            ReplicaView only = masters.getFirst();
             String site = only.node().site();
             boolean isStuck =
                     switch (only.status().role()) {
@@ -91,11 +94,11 @@ record LinkStates(LinkOptions options, Topology topology) {
                     };
             return isStuck ? Advice.ifLost(options.otherThan(site), site, group) : "";
         }
-        if (masters.size() == 2 && masters.stream().allMatch(Sighting::isPrimary)) {
+        if (masters.size() == 2 && masters.stream().allMatch(ReplicaView::isPrimary)) {
             return "Both sites are primaries. Move the copy of one to its quarantine with "
                     + commands(masters, site -> Advice.reseed(site, group));
         }
-        List<Sighting> copies =
+        List<ReplicaView> copies =
                 masters.stream()
                         .filter(master -> master.status().committed().position() > 0)
                         .toList();
@@ -111,13 +114,13 @@ record LinkStates(LinkOptions options, Topology topology) {
                 .formatted(commands(copies, site -> Advice.failover(site, group)));
     }
 
-    private static String commands(List<Sighting> masters, UnaryOperator<String> forSite) {
+    private static String commands(List<ReplicaView> masters, UnaryOperator<String> forSite) {
         return masters.stream()
                 .map(master -> forSite.apply(master.node().site()))
                 .collect(Collectors.joining(" or "));
     }
 
-    private static Optional<String> problem(Stream<Sighting> replicas) {
+    private static Optional<String> problem(Stream<ReplicaView> replicas) {
         return replicas.map(replica -> replica.group().problem())
                 .filter(text -> !text.isEmpty())
                 .findFirst();
@@ -125,7 +128,7 @@ record LinkStates(LinkOptions options, Topology topology) {
 
     private Condition condition(
             GroupName group, SiteEpoch epoch, String primarySite, String mirrorSite) {
-        List<Sighting> mirrors = topology.replicas(mirrorSite, group);
+        List<ReplicaView> mirrors = topology.replicas(mirrorSite, group);
         String problem =
                 problem(
                                 Stream.concat(
@@ -135,8 +138,8 @@ record LinkStates(LinkOptions options, Topology topology) {
         if (mirrors.stream().anyMatch(LinkStates::isSeeding)) {
             return new Condition("seeding", problem);
         }
-        Sighting primary = topology.master(primarySite, group).orElse(null);
-        Sighting mirror = topology.master(mirrorSite, group).orElse(null);
+        ReplicaView primary = topology.master(primarySite, group).orElse(null);
+        ReplicaView mirror = topology.master(mirrorSite, group).orElse(null);
         if (primary == null || mirror == null) {
             String missing = topology.noMaster(primary == null ? primarySite : mirrorSite, group);
             return new Condition(
@@ -149,7 +152,7 @@ record LinkStates(LinkOptions options, Topology topology) {
             return new Condition(
                     "blocked", "Site " + describe(primary) + "; site " + describe(mirror));
         }
-        // The primary measures the lag only for a prefix of its log.
+        // The primary measures the lag only if the mirror's log is a prefix of its own.
         if (primary.group().lagMs() < 0) {
             return UNCONFIRMED;
         }
@@ -163,7 +166,7 @@ record LinkStates(LinkOptions options, Topology topology) {
                         .orElse(primary.status().obstacle()));
     }
 
-    private static String describe(Sighting master) {
+    private static String describe(ReplicaView master) {
         SiteEpoch epoch = master.status().epoch();
         return "%s is %s in epoch %s of log %x"
                 .formatted(
@@ -173,16 +176,16 @@ record LinkStates(LinkOptions options, Topology topology) {
                         epoch.logId());
     }
 
-    private static boolean isSeeding(Sighting replica) {
+    private static boolean isSeeding(ReplicaView replica) {
         return replica.isOpen()
                 ? replica.status().role() == SiteRole.STALE
                 : replica.group().seed().phase() == MirrorSeed.Phase.RETIRED;
     }
 
     private DisasterRecovery.Lag lag(GroupName group, SiteEpoch epoch, String mirrorSite) {
-        Optional<Sighting> primary =
-                topology.lastKnown(epoch.primary(), group).filter(Sighting::isPrimary);
-        Optional<Sighting> mirror =
+        Optional<ReplicaView> primary =
+                topology.lastKnown(epoch.primary(), group).filter(ReplicaView::isPrimary);
+        Optional<ReplicaView> mirror =
                 topology.lastKnown(mirrorSite, group).filter(replica -> replica.hasPrefixOf(epoch));
         if (primary.isEmpty() || mirror.isEmpty()) {
             return DisasterRecovery.Lag.UNKNOWN;

@@ -17,10 +17,14 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.Future;
 
-/** On a mirror's master: fetches the other site's records and appends them. Thread-safe. */
+/**
+ * Fetches the other site's records and appends them to the local log. Runs on a mirror's master.
+ * Thread-safe.
+ */
 final class MirrorFetcher {
     /**
-     * The start of the problem that a mirror reports when its log is no prefix of the primary's.
+     * The prefix of the problem text that a mirror reports when its log has diverged from the
+     * primary's.
      */
     static final String DIVERGED = "The mirror has records that the primary lacks";
 
@@ -35,20 +39,21 @@ final class MirrorFetcher {
         this.context = context;
     }
 
-    /** Returns whether the log was no prefix of the primary's at the last contact. */
+    /** Returns whether this log had diverged from the primary's at the last contact. */
     boolean hasDiverged(SiteStatus own) {
         return own.role() == SiteRole.MIRROR && own.epoch().equals(divergedIn);
     }
 
     /**
-     * Follows the other site until either master or this site's epoch changes. One response is
-     * fetched while the previous one commits, so memory does not depend on the lag.
+     * Replicates from the other site until the master of either site or this site's epoch changes.
+     * One response is fetched while the previous one commits, so memory use does not depend on the
+     * lag.
      *
-     * @param progressed called whenever the link has been seen to work
+     * @param onProgress called whenever the link has made progress or is caught up
      */
-    void follow(Runnable progressed) {
+    void follow(Runnable onProgress) {
         SiteStatus own = context.group().status().orElse(null);
-        Sighting source = context.peer().orElse(null);
+        ReplicaView source = context.peer().orElse(null);
         if (own == null || own.role() != SiteRole.MIRROR) {
             divergedIn = null;
         }
@@ -63,7 +68,7 @@ final class MirrorFetcher {
         if (own.role() == SiteRole.FENCED
                 && after.position() > 0
                 && after.position() != source.status().epoch().forkPosition()) {
-            // A former primary resumes only with the record that ends its epoch.
+            // A former primary can resume only if the next record is the one that ends its epoch.
             recover(own, source, LogSource.Match.UNAVAILABLE);
             return;
         }
@@ -81,7 +86,7 @@ final class MirrorFetcher {
                 Workers.await(appending);
             }
             if (appending != null || read.records().isEmpty()) {
-                progressed.run();
+                onProgress.run();
             }
             // After a switchover, a pending fetch can return this site's own new records.
             if (!read.records().isEmpty() && context.status().role() == own.role()) {
@@ -96,10 +101,10 @@ final class MirrorFetcher {
         }
     }
 
-    /** Marks this site's log as stale on an operator's order; its data will be quarantined. */
+    /** Marks this site's log as stale at an operator's request. Its data will be quarantined. */
     void reseed() {
         context.topology().refresh();
-        Sighting source = context.requirePeer();
+        ReplicaView source = context.requirePeer();
         Check.input(
                 source.isPrimary(),
                 "Site %s is not the primary of group %s",
@@ -120,7 +125,7 @@ final class MirrorFetcher {
                 context.name(),
                 source.node().site());
         SiteAuthority authority = context.group().authority();
-        // Both sites are primaries if their logs are unrelated.
+        // Pause writes, because this site may also be a primary if the logs are unrelated.
         LogPoint end = Workers.await(authority.pause(Switchover.PAUSE_MS));
         try {
             boolean isPrefix = new ForkSearch(context, source).commonPosition() == end.position();
@@ -131,7 +136,7 @@ final class MirrorFetcher {
         }
     }
 
-    private static boolean shouldFollow(SiteStatus own, Sighting source) {
+    private static boolean shouldFollow(SiteStatus own, ReplicaView source) {
         if (!own.isMaster() || (own.role() != SiteRole.MIRROR && own.role() != SiteRole.FENCED)) {
             return false;
         }
@@ -146,7 +151,7 @@ final class MirrorFetcher {
                 && theirs.number() == own.epoch().number() + 1;
     }
 
-    private boolean isUnchanged(SiteStatus own, Sighting source) {
+    private boolean isUnchanged(SiteStatus own, ReplicaView source) {
         SiteStatus now = context.status();
         return now.isMaster()
                 && now.role() == own.role()
@@ -179,10 +184,10 @@ final class MirrorFetcher {
                 reseedCommand());
     }
 
-    private void recover(SiteStatus own, Sighting source, LogSource.Match match) {
+    private void recover(SiteStatus own, ReplicaView source, LogSource.Match match) {
         SiteEpoch theirs = source.status().epoch();
         boolean isSameEpoch = theirs.equals(own.epoch());
-        // Within one epoch the mirror may be the better copy, so an operator decides.
+        // Within one epoch the mirror may have the better copy, so an operator must decide.
         if (!source.isPrimary() || (isSameEpoch && match == LogSource.Match.DIVERGED)) {
             throw diverged(own, source);
         }
@@ -199,7 +204,7 @@ final class MirrorFetcher {
                 theirs.primary());
     }
 
-    private WaystationException diverged(SiteStatus own, Sighting source) {
+    private WaystationException diverged(SiteStatus own, ReplicaView source) {
         divergedIn = own.epoch();
         return new WaystationException(
                 Category.ERROR,

@@ -37,7 +37,8 @@ final class NewGroups {
                 || own.committed().position() > 0
                 || (own.role() == SiteRole.UNLINKED && options.witness() == null)
                 || context.lastKnownPeer().isPresent()
-                || context.topology().silenceNs(options.peerSite()) <= options.limits().leaseNs()
+                || context.topology().unreachableNs(options.peerSite())
+                        <= options.limits().leaseNs()
                 || !isPrimaryOfAllLinkedGroups()
                 || (options.witness() == null && !isOtherSiteDeclaredLost())) {
             return;
@@ -62,14 +63,14 @@ final class NewGroups {
 
     /** Returns whether this site has linked groups and is the primary of each. */
     boolean isPrimaryOfAllLinkedGroups() {
-        List<Sighting> linked = linkedGroupsAt(context.options().site());
-        return !linked.isEmpty() && linked.stream().allMatch(Sighting::isPrimary);
+        List<ReplicaView> linked = linkedGroupsAt(context.options().site());
+        return !linked.isEmpty() && linked.stream().allMatch(ReplicaView::isPrimary);
     }
 
     /**
-     * Returns whether all linked groups have failed over, and the other site has not followed
-     * since. Without a witness, silence alone may be a cut link, behind which that site creates the
-     * group too.
+     * Returns whether all linked groups have failed over and the other site has not rejoined since.
+     * Without a witness, an unreachable site may only be partitioned, and may create the same group
+     * too.
      */
     private boolean isOtherSiteDeclaredLost() {
         List<SiteEpoch> own = epochsAt(context.options().site());
@@ -85,7 +86,7 @@ final class NewGroups {
         return linkedGroupsAt(site).stream().map(replica -> replica.status().epoch()).toList();
     }
 
-    private List<Sighting> linkedGroupsAt(String site) {
+    private List<ReplicaView> linkedGroupsAt(String site) {
         Topology topology = context.topology();
         return topology.groups().stream()
                 .flatMap(group -> topology.lastKnown(site, group).stream())
@@ -93,7 +94,10 @@ final class NewGroups {
                 .toList();
     }
 
-    /** Returns the id for an unlinked log: the one that the witness knows, or else a new one. */
+    /**
+     * Returns the id for an unlinked log: the id that the witness has recorded, or otherwise a new
+     * one.
+     */
     long logId() {
         return context.topology()
                 .witness()
@@ -101,7 +105,10 @@ final class NewGroups {
                 .orElse(proposedLogId);
     }
 
-    /** On a primary, repeats the group's log id to the witness, whose disk may be new. */
+    /**
+     * Periodically sends the group's log id from the primary to the witness, whose disk may have
+     * been replaced.
+     */
     void register(SiteStatus own) {
         long nowNs = System.nanoTime();
         if (own.role() != SiteRole.PRIMARY
@@ -118,7 +125,8 @@ final class NewGroups {
                             witness ->
                                     witness.assignLog(context.name(), own.epoch().logId(), true));
         } catch (WaystationException e) {
-            // A witness of an earlier release refuses this request, and also every claim.
+            // A witness of an earlier release rejects this request, but it also rejects every claim
+            // of a new group.
             LOG.debug("The witness did not record the log of group {}", context.name(), e);
         }
     }

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 /**
  * Moves one replica through the phases of a {@link MirrorSeed}, in step with the other replicas of
  * its site. The member with the lowest node id downloads the snapshot from the primary and the
- * others copy it from there, so it crosses the link once. For one thread, except for {@link
- * #preempt}.
+ * others copy it from that member, so it crosses the link only once. Not thread-safe, except for
+ * {@link #preempt}.
  */
 final class Seeding {
     private final LinkContext context;
@@ -32,7 +32,10 @@ final class Seeding {
     private @Nullable SnapshotDownload download;
     private boolean hasBegun;
 
-    /** Initially true: an earlier run may have left a download. */
+    /**
+     * Whether downloaded files may exist. It is initially true, because an earlier run may have
+     * left some.
+     */
     private boolean mayHaveFiles = true;
 
     Seeding(LinkContext context) {
@@ -41,9 +44,9 @@ final class Seeding {
     }
 
     /** Performs the next step if it is due, and returns whether the replica is being seeded. */
-    boolean step(Runnable progressed) {
+    boolean step(Runnable onProgress) {
         MirrorSeed.Progress own = seed.progress();
-        List<Sighting> replicas =
+        List<ReplicaView> replicas =
                 context.topology().replicas(context.options().site(), context.name());
         if (own.phase() != MirrorSeed.Phase.RETIRED && isNotNeeded()) {
             if (mayHaveFiles) {
@@ -59,7 +62,7 @@ final class Seeding {
                 if (!needsSnapshot(replicas)) {
                     return false;
                 }
-                download(replicas, progressed);
+                download(replicas, onProgress);
             }
             case STAGED -> {
                 requireAllMembers(replicas);
@@ -81,7 +84,8 @@ final class Seeding {
     }
 
     /**
-     * Only the master's role is certain: a restarted replica may not have applied its whole log.
+     * Returns whether both this replica and its master report that the log is not stale. The master
+     * is consulted because a restarted replica may not have applied its entire log.
      */
     private boolean isNotNeeded() {
         return context.group().status().filter(own -> own.role() != SiteRole.STALE).isPresent()
@@ -92,13 +96,14 @@ final class Seeding {
     }
 
     /**
-     * Runs the promotion of a stale master. No replica retires before all have staged the snapshot,
-     * so this one does not stage it meanwhile. Thread-safe.
+     * Runs the promotion of a stale master. No replica retires its data before all have staged the
+     * snapshot, so the lock keeps this replica from staging it in the meantime. Thread-safe.
      *
-     * @throws WaystationException ({@code RETRY}) if the seeding no longer needs the other site
+     * @throws WaystationException ({@code RETRY}) if the seeding can already complete without the
+     *     other site
      */
     synchronized void preempt(Runnable promotion) {
-        List<Sighting> replicas =
+        List<ReplicaView> replicas =
                 context.topology().replicas(context.options().site(), context.name());
         MirrorSeed.Phase phase = seed.progress().phase();
         if (phase == MirrorSeed.Phase.STAGED
@@ -120,7 +125,7 @@ final class Seeding {
         seed.stage(snapshotId);
     }
 
-    private void installWhenAllHaveRetired(MirrorSeed.Progress own, List<Sighting> replicas) {
+    private void installWhenAllHaveRetired(MirrorSeed.Progress own, List<ReplicaView> replicas) {
         List<MirrorSeed.Progress> all =
                 replicas.stream().map(replica -> replica.group().seed()).toList();
         if (!all.contains(new MirrorSeed.Progress(MirrorSeed.Phase.INSTALLED, own.snapshotId()))) {
@@ -132,7 +137,7 @@ final class Seeding {
         seed.install();
     }
 
-    private boolean needsSnapshot(List<Sighting> replicas) {
+    private boolean needsSnapshot(List<ReplicaView> replicas) {
         return context.group()
                 .status()
                 .filter(
@@ -143,7 +148,7 @@ final class Seeding {
                 .isPresent();
     }
 
-    private void download(List<Sighting> replicas, Runnable progressed) {
+    private void download(List<ReplicaView> replicas, Runnable onProgress) {
         if (!hasBegun) {
             seed.begin();
             hasBegun = true;
@@ -154,7 +159,7 @@ final class Seeding {
         }
         download = current;
         try {
-            if (current.resume(progressed)) {
+            if (current.resume(onProgress)) {
                 stage(current.snapshotId());
                 reset();
             }
@@ -166,8 +171,11 @@ final class Seeding {
         }
     }
 
-    /** A download survives a cut link, but not the loss of the node that has the snapshot. */
-    private boolean hasSourceBeenReplaced(SnapshotDownload current, List<Sighting> replicas) {
+    /**
+     * Returns whether the snapshot must now come from a different node. A download can resume after
+     * a network partition, but only from the same source.
+     */
+    private boolean hasSourceBeenReplaced(SnapshotDownload current, List<ReplicaView> replicas) {
         return holder(replicas)
                 .or(context::peer)
                 .filter(peer -> !peer.remote().equals(current.source()))
@@ -179,9 +187,9 @@ final class Seeding {
         hasBegun = false;
     }
 
-    private @Nullable SnapshotDownload startDownload(List<Sighting> replicas) {
+    private @Nullable SnapshotDownload startDownload(List<ReplicaView> replicas) {
         requireAllMembers(replicas);
-        Optional<Sighting> holder = holder(replicas);
+        Optional<ReplicaView> holder = holder(replicas);
         if (holder.isPresent()) {
             RemoteNode neighbour = holder.get().remote();
             return new SnapshotDownload(
@@ -190,7 +198,7 @@ final class Seeding {
         if (!Collections.min(context.group().members()).equals(context.options().node())) {
             return null;
         }
-        Sighting primary = context.requirePeer();
+        ReplicaView primary = context.requirePeer();
         SiteStatus own = context.status();
         Check.input(
                 primary.status().epoch().logId() == own.epoch().logId(),
@@ -205,7 +213,7 @@ final class Seeding {
                 context.bandwidth());
     }
 
-    private void requireAllMembers(List<Sighting> replicas) {
+    private void requireAllMembers(List<ReplicaView> replicas) {
         Set<NodeId> present =
                 replicas.stream()
                         .map(replica -> replica.node().node())
@@ -221,18 +229,18 @@ final class Seeding {
         }
     }
 
-    private static Optional<Sighting> holder(List<Sighting> replicas) {
+    private static Optional<ReplicaView> holder(List<ReplicaView> replicas) {
         return replicas.stream()
                 .filter(Seeding::holdsSnapshot)
                 .min(Comparator.comparing(replica -> replica.node().node()));
     }
 
-    private static boolean holdsSnapshot(Sighting replica) {
+    private static boolean holdsSnapshot(ReplicaView replica) {
         MirrorSeed.Phase phase = replica.group().seed().phase();
         return phase == MirrorSeed.Phase.STAGED || phase == MirrorSeed.Phase.RETIRED;
     }
 
-    private static long idOf(Sighting replica) {
+    private static long idOf(ReplicaView replica) {
         return replica.group().seed().snapshotId();
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges the other site's users and settings into this site's. Acts on the master of the first
- * linked group. For one thread.
+ * Merges the other site's users and settings into this site's. It runs only on the master of the
+ * first linked group. Not thread-safe.
  */
 record SettingsFollower(LinkHost host, Topology topology, Map<GroupName, GroupLink> links) {
     private static final long ALARM_MS = 15_000;

@@ -14,9 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Copies a snapshot's files from another node, and remembers where to resume. For one thread. */
+/** A resumable download of a snapshot's files from another node. Not thread-safe. */
 final class SnapshotDownload {
-    /** Left free for the journals of this and other groups. */
+    /** The disk space to leave free for the journals of this and other groups. */
     private static final long RESERVE_BYTES = 256L << 20;
 
     private final LinkContext context;
@@ -47,12 +47,15 @@ final class SnapshotDownload {
         return source;
     }
 
-    /** Returns true when all files are complete, and false if the link stops first. */
-    boolean resume(Runnable progressed) {
+    /**
+     * Continues the download. Returns true when all files are complete, or false if the link stops
+     * first.
+     */
+    boolean resume(Runnable onProgress) {
         try {
             checkSpace();
             for (; file < manifest.files().size(); file++, offset = 0) {
-                if (!copy(manifest.files().get(file), progressed)) {
+                if (!copy(manifest.files().get(file), onProgress)) {
                     return false;
                 }
             }
@@ -75,7 +78,7 @@ final class SnapshotDownload {
         }
     }
 
-    private boolean copy(SnapshotManifest.Item item, Runnable progressed) throws IOException {
+    private boolean copy(SnapshotManifest.Item item, Runnable onProgress) throws IOException {
         Path path = directory.resolve(item.path()).normalize();
         Check.input(
                 path.startsWith(directory) && !path.equals(directory),
@@ -97,7 +100,7 @@ final class SnapshotDownload {
                 while (part.hasRemaining()) {
                     offset += out.write(part, offset);
                 }
-                progressed.run();
+                onProgress.run();
             }
         }
         return true;

@@ -21,14 +21,17 @@ import java.util.stream.Stream;
 
 /** Serves the files of a primary's new snapshot, or of a mirror's staged one. Thread-safe. */
 final class SnapshotExport {
-    /** A snapshot pins disk space, so one that nobody reads is deleted. */
+    /** The idle time after which an unread snapshot is deleted, because it pins disk space. */
     private static final long IDLE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     private final LinkContext context;
     private @Nullable Offer offer;
     private long usedNs;
 
-    /** Initially true: an earlier run may have left one. */
+    /**
+     * Whether this node may have a snapshot to delete. It is initially true, because an earlier run
+     * may have left one.
+     */
     private boolean hasOwnSnapshot = true;
 
     private record Offer(Path directory, SnapshotManifest manifest) {}

@@ -18,12 +18,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Hands a group to the other site; runs on the primary's master. The only durable step is one
- * record. After a failure before it this site resumes; after it, the other site takes over as soon
- * as it has fetched that record.
+ * Transfers a group to the other site without data loss. Runs on the primary's master. The only
+ * durable step is the commit of one record. After a failure before that step, this site resumes;
+ * after it, the other site takes over as soon as it has fetched the record.
  */
 record Switchover(LinkContext context) {
-    /** The broker resumes writes after this time even if the plugin has been stopped. */
+    /**
+     * The maximum pause of writes. The broker resumes them afterwards, even if the plugin has been
+     * stopped.
+     */
     static final long PAUSE_MS = 30_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
@@ -32,7 +35,7 @@ record Switchover(LinkContext context) {
     DisasterRecovery.Transition run() {
         context.topology().refresh();
         SiteStatus own = context.status();
-        Sighting mirror = context.requirePeer();
+        ReplicaView mirror = context.requirePeer();
         String target = mirror.node().site();
         Check.input(
                 own.role() == SiteRole.PRIMARY && mirror.mirrors(own.epoch()),
@@ -61,8 +64,11 @@ record Switchover(LinkContext context) {
                 Map.of(context.options().site(), digest, target, digest));
     }
 
-    /** Returns the digest that both sites had. */
-    private LogSource.Digest handOver(Sighting mirror) {
+    /**
+     * Pauses writes, verifies that both sites have the same digest, and assigns the group to the
+     * mirror. Returns that digest.
+     */
+    private LogSource.Digest handOver(ReplicaView mirror) {
         SiteAuthority authority = context.group().authority();
         LogPoint end = Workers.await(authority.pause(PAUSE_MS));
         try {
@@ -85,7 +91,7 @@ record Switchover(LinkContext context) {
         }
     }
 
-    private void awaitMirror(Sighting mirror, LogPoint end) {
+    private void awaitMirror(ReplicaView mirror, LogPoint end) {
         await(
                 mirror,
                 status -> status.committed().position() >= end.position(),
@@ -93,7 +99,7 @@ record Switchover(LinkContext context) {
                         .formatted(context.name()));
     }
 
-    private void awaitTakeover(Sighting mirror, int epoch) {
+    private void awaitTakeover(ReplicaView mirror, int epoch) {
         SiteStatus taken =
                 await(
                         mirror,
@@ -108,7 +114,7 @@ record Switchover(LinkContext context) {
                 .observe(epoch, taken.isMaster() ? taken.address() : "", mirror.node().zone());
     }
 
-    private SiteStatus await(Sighting mirror, Predicate<SiteStatus> condition, String failure) {
+    private SiteStatus await(ReplicaView mirror, Predicate<SiteStatus> condition, String failure) {
         try {
             return context.workers()
                     .retry(

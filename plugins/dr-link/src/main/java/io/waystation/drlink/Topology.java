@@ -34,9 +34,12 @@ final class Topology implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
     private static final long POLL_INTERVAL_MS = 250;
 
-    /** A deposed master may not know it yet; its successor has at least as much of the log. */
-    private static final Comparator<Sighting> BY_PROGRESS =
-            Comparator.comparingLong(sighting -> sighting.status().committed().position());
+    /**
+     * Orders replicas by their commit position. A deposed master may still report itself as master,
+     * but its successor has at least as much of the log.
+     */
+    private static final Comparator<ReplicaView> BY_PROGRESS =
+            Comparator.comparingLong(replica -> replica.status().committed().position());
 
     private final List<Peer> peers = new ArrayList<>();
 
@@ -74,14 +77,14 @@ final class Topology implements AutoCloseable {
 
     SortedSet<GroupName> groups() {
         return peers.stream()
-                .flatMap(Peer::sightings)
-                .map(sighting -> sighting.group().name())
+                .flatMap(Peer::replicaViews)
+                .map(replica -> replica.group().name())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     Optional<GroupName> firstLinkedGroup() {
         return peers.stream()
-                .flatMap(Peer::sightings)
+                .flatMap(Peer::replicaViews)
                 .filter(replica -> replica.isOpen() && replica.status().epoch().isLinked())
                 .map(replica -> replica.group().name())
                 .min(Comparator.naturalOrder());
@@ -91,34 +94,35 @@ final class Topology implements AutoCloseable {
         return peers.stream().map(Peer::describe).toList();
     }
 
-    /** Returns for how long no node of a site has responded. */
-    long silenceNs(String site) {
-        return at(site).mapToLong(peer -> System.nanoTime() - peer.reportedNs)
+    /** Returns the time since any node of the site last responded. */
+    long unreachableNs(String site) {
+        return peersAt(site)
+                .mapToLong(peer -> System.nanoTime() - peer.reportedNs)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** Returns the reachable replicas of a group at a site. */
-    List<Sighting> replicas(String site, GroupName group) {
-        return known(site, group).filter(Sighting::isReachable).toList();
+    List<ReplicaView> replicas(String site, GroupName group) {
+        return known(site, group).filter(ReplicaView::isReachable).toList();
     }
 
     /** Returns the reachable master of a group at a site. */
-    Optional<Sighting> master(String site, GroupName group) {
+    Optional<ReplicaView> master(String site, GroupName group) {
         return replicas(site, group).stream()
-                .filter(sighting -> sighting.isOpen() && sighting.status().isMaster())
+                .filter(replica -> replica.isOpen() && replica.status().isMaster())
                 .max(BY_PROGRESS);
     }
 
-    Sighting requireMaster(String site, GroupName group) {
+    ReplicaView requireMaster(String site, GroupName group) {
         return master(site, group)
                 .orElseThrow(() -> new WaystationException(Category.RETRY, noMaster(site, group)));
     }
 
     /** Returns the master, or else the most advanced replica that has ever reported. */
-    Optional<Sighting> lastKnown(String site, GroupName group) {
+    Optional<ReplicaView> lastKnown(String site, GroupName group) {
         return master(site, group)
-                .or(() -> known(site, group).filter(Sighting::isOpen).max(BY_PROGRESS));
+                .or(() -> known(site, group).filter(ReplicaView::isOpen).max(BY_PROGRESS));
     }
 
     String noMaster(String site, GroupName group) {
@@ -126,39 +130,40 @@ final class Topology implements AutoCloseable {
                 .formatted(site, group, failure(site).map(text -> ". " + text).orElse(""));
     }
 
-    /** Returns why a node of a site is unreachable, if one is. */
+    /** Returns the error of the first unreachable node of a site, or empty if all are reachable. */
     Optional<String> failure(String site) {
-        return at(site).map(Peer::failure).filter(text -> !text.isEmpty()).findFirst();
+        return peersAt(site).map(Peer::failure).filter(text -> !text.isEmpty()).findFirst();
     }
 
     /**
-     * Returns the voters on the lease of a primary whose mirror is at a site; nothing without a
-     * witness.
+     * Returns the voters on the lease of a primary whose mirror is at the given site, or empty if
+     * there is no witness.
      */
     Optional<SiteQuorum> quorum(String mirrorSite) {
-        return at(LinkOptions.WITNESS)
+        return peersAt(LinkOptions.WITNESS)
                 .findFirst()
                 .map(
                         witness ->
                                 new SiteQuorum(
                                         witness,
-                                        at(mirrorSite)
+                                        peersAt(mirrorSite)
                                                 .map(SiteQuorum.Member.class::cast)
                                                 .toList()));
     }
 
     /** Returns the witness, if one is configured. */
     Optional<RemoteNode> witness() {
-        return at(LinkOptions.WITNESS).findFirst().map(peer -> peer.remote);
+        return peersAt(LinkOptions.WITNESS).findFirst().map(peer -> peer.remote);
     }
 
-    private Stream<Peer> at(String site) {
+    private Stream<Peer> peersAt(String site) {
         return peers.stream().filter(peer -> peer.site.equals(site));
     }
 
-    private Stream<Sighting> known(String site, GroupName group) {
-        return at(site).flatMap(Peer::sightings)
-                .filter(sighting -> sighting.group().name().equals(group));
+    private Stream<ReplicaView> known(String site, GroupName group) {
+        return peersAt(site)
+                .flatMap(Peer::replicaViews)
+                .filter(replica -> replica.group().name().equals(group));
     }
 
     @Override
@@ -226,7 +231,7 @@ final class Topology implements AutoCloseable {
                     latest == null ? "" : latest.node().value(),
                     latest == null ? "" : latest.zone(),
                     failure.isEmpty(),
-                    sightings()
+                    replicaViews()
                             .filter(
                                     replica ->
                                             replica.isReachable()
@@ -241,7 +246,7 @@ final class Topology implements AutoCloseable {
             return failure;
         }
 
-        synchronized Stream<Sighting> sightings() {
+        synchronized Stream<ReplicaView> replicaViews() {
             NodeReport latest = report;
             boolean isReachable = failure.isEmpty();
             long requestedNs = reportedNs;
@@ -250,7 +255,7 @@ final class Topology implements AutoCloseable {
                     : latest.groups().stream()
                             .map(
                                     group ->
-                                            new Sighting(
+                                            new ReplicaView(
                                                     remote,
                                                     latest,
                                                     group,
@@ -259,7 +264,7 @@ final class Topology implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Vote> ask(Ballot ballot) {
+        public CompletableFuture<Vote> requestVote(Ballot ballot) {
             if (!failure().isEmpty()) {
                 return CompletableFuture.completedFuture(Vote.UNREACHABLE);
             }

@@ -94,7 +94,7 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** Asks the threads to stop, without waiting. */
+    /** Signals the threads to stop, without waiting for them. */
     void stop() {
         stopped.countDown();
     }

@@ -16,11 +16,14 @@ import java.util.Optional;
 /** Stores a node's {@link FeatureState} in {@code data/cluster.properties}. Not thread-safe. */
 final class FeatureFile {
 
-    /** The first release wrote no such file, but left at least one of these. */
+    /**
+     * Entries that indicate existing data. The first release wrote no state file, but left at least
+     * one of these.
+     */
     private static final List<String> EXISTING_DATA =
             List.of("groups", "controller", "management", "cluster-nodes");
 
-    /** Left by {@code waystation backup restore} in a home that has never run. */
+    /** A marker file that {@code waystation backup restore} leaves in a home that has never run. */
     private static final String NEW_NODE_MARKER = "new-node";
 
     private final Path data;
@@ -46,7 +49,7 @@ final class FeatureFile {
         try {
             return read().isEmpty() && !isNewNode();
         } catch (WaystationException e) {
-            // The file of a newer release is refused without a cause.
+            // A file from a newer release is intact; its exception is the only one without a cause.
             return e.getCause() != null;
         }
     }

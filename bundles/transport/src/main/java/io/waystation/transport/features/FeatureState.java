@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * What a node stores and announces about its cluster.
+ * The cluster state that a node stores and announces.
  *
  * @param level the active level; while {@link Stage#JOINING}, the level that the node proposes
  * @param id the cluster id; below active level 2, the id that the node proposes
  * @param createdMs when the id was generated, in milliseconds since the epoch, or {@link
  *     #FIRST_RELEASE_MS}
  * @param isConfirmed whether the cluster is known to share the id. The second release could leave
- *     the nodes of one cluster with different ids, so only confirmed ids tell clusters apart
+ *     the nodes of one cluster with different ids, so only confirmed ids distinguish clusters
  */
 record FeatureState(
         Stage stage, FeatureLevel level, ClusterId id, long createdMs, boolean isConfirmed) {
@@ -26,16 +26,21 @@ record FeatureState(
     /** The creation time of a cluster of the first release, which recorded none. */
     static final long FIRST_RELEASE_MS = 0;
 
-    /** The oldest proposal wins, so a standalone node that grows into a cluster keeps its id. */
+    /**
+     * Orders proposals by age. The oldest wins, so a standalone node that grows into a cluster
+     * keeps its id.
+     */
     static final Comparator<FeatureState> OLDEST_FIRST =
             Comparator.comparingLong(FeatureState::createdMs)
                     .thenComparing(state -> state.id().value());
 
-    /** How the node came by its level. The names are part of the stored format. */
+    /** The origin of a node's feature level. The names are part of the stored format. */
     enum Stage {
         /** The node belongs to no cluster. */
         STANDALONE,
-        /** The node does not know yet whether it forms a new cluster or joins an existing one. */
+        /**
+         * The node has not yet determined whether it forms a new cluster or joins an existing one.
+         */
         JOINING,
         /** The cluster has had this level since it was created. */
         MEMBER,

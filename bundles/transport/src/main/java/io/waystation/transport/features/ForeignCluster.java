@@ -4,9 +4,12 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
 
-/** Two nodes that have met and have different cluster ids. Immutable. */
+/** A conflict between the cluster ids of this node and a peer. Immutable. */
 public record ForeignCluster(NodeId self, String ownId, NodeId peer, String peerId) {
-    /** Longer than the interval at which the peer connects or announces its id again. */
+    /**
+     * The alarm's duration, which exceeds the interval at which the peer reconnects or announces
+     * its id.
+     */
     private static final long ALARM_MS = 30_000;
 
     /**

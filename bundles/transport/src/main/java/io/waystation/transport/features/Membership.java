@@ -22,16 +22,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Records the cluster id and the peers outside the data directory, so that a node that has lost its
- * data rejoins its cluster instead of creating another. If data and record disagree, the data
- * applies.
+ * data rejoins its cluster instead of creating another. If the data directory and the record
+ * disagree, the data directory wins.
  *
- * <p>{@link NodeFeatures} calls it under its lock; the queries are thread-safe.
+ * <p>{@link NodeFeatures} calls the modifying methods under its lock; the queries are thread-safe.
  */
 final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final String NOT_RECORDED = "MEMBERSHIP_NOT_RECORDED";
 
-    /** Exists from a start without data until the cluster's controller has responded. */
+    /**
+     * The marker file that exists from a start without data until the cluster's controller has
+     * responded.
+     */
     private static final String REJOINING = "rejoining";
 
     private final NodeId self;
@@ -43,7 +46,9 @@ final class Membership {
     private boolean isRecordDamaged;
 
     /**
-     * @param file where the record is kept; null keeps none
+     * Creates the membership of a node.
+     *
+     * @param file the path of the record, or null to keep no record
      */
     Membership(NodeId self, Path data, @Nullable Path file, ReplicaAlarms alarms) {
         this.self = self;
@@ -138,7 +143,10 @@ final class Membership {
         return stateFile.read();
     }
 
-    /** The state file must never exist without the marker, so a failure fails the start. */
+    /**
+     * Writes the rejoin marker. A failure aborts the startup, because the state file must never
+     * exist without the marker.
+     */
     private void writeMarker() {
         try {
             DurableFiles.replace(marker, "");
@@ -148,7 +156,7 @@ final class Membership {
         }
     }
 
-    /** Notes that this node is a working member of a cluster again. */
+    /** Records that this node is a working member of a cluster again. */
     void rejoined() {
         if (isRejoining) {
             delete(marker);

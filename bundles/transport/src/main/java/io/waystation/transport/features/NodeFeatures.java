@@ -34,8 +34,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps this node's feature level and cluster id in step with its cluster. A new state is stored
- * before it is used or announced. Thread-safe; the transport's I/O thread never takes the lock.
+ * Keeps this node's feature level and cluster id synchronized with its cluster. A new state is
+ * stored before it is used or announced. Thread-safe; the transport's I/O thread never takes the
+ * lock.
  */
 public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, AutoCloseable {
 
@@ -45,7 +46,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int TASKS_MAX = 1_000;
 
-    /** Time for unconfirmed ids to be reconciled before their difference raises an alarm. */
+    /** The time allowed for reconciling unconfirmed ids before their difference raises an alarm. */
     private static final long RECONCILE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeId self;
@@ -59,7 +60,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private volatile FeatureState state;
     private volatile @Nullable Exchange exchange;
 
-    // Guarded by this:
+    // The following fields are guarded by this object's lock.
     private boolean hasWriteFailed;
     private boolean hasRefusedLowerLevel;
 
@@ -69,9 +70,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     /**
-     * Loads or creates the state. Call it before anything else writes to the data directory.
+     * Loads or creates the state. Must be called before anything else writes to the data directory.
      *
-     * @param membershipFile the membership record, outside the data directory; null keeps none
+     * @param membershipFile the membership record, outside the data directory, or null to keep no
+     *     record
      * @throws WaystationException ({@code FATAL}) if the state is unreadable or of a newer release
      */
     public NodeFeatures(
@@ -108,7 +110,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         }
     }
 
-    /** Peers must be able to read whatever this node may replicate to them. */
+    /**
+     * Returns the level that peers must support in order to read everything that this node may
+     * replicate to them.
+     */
     private FeatureLevel requiredLevel() {
         return newerLogs.isEmpty() ? level() : state.level();
     }
@@ -132,7 +137,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         return membership.recordedPeers();
     }
 
-    /** Returns the cluster id if nodes with another confirmed id must be refused. */
+    /**
+     * Returns the cluster id if it is confirmed. Peers with a different confirmed id must be
+     * refused.
+     */
     public Optional<ClusterId> confirmedId() {
         return state.confirmedId();
     }
@@ -143,9 +151,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     /**
-     * Notes that a controller leader has responded to this node. May block for the disk.
+     * Records that a controller leader has responded to this node. May block on disk I/O.
      *
-     * @param clusterId the id in that controller's topology; empty if it has none yet
+     * @param clusterId the id in that controller's topology, or empty if it has none yet
      */
     public synchronized void follow(String clusterId) {
         if (state.stage() == Stage.JOINING) {
@@ -305,7 +313,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
                     transport.nodes().stream()
                             .filter(node -> !node.equals(self))
                             .map(node -> node + "@" + transport.address(node))
-                            // A node that is being forgotten has no address.
+                            // A node that is being removed has no address.
                             .filter(entry -> !entry.endsWith("@"))
                             .toList());
         }
@@ -368,10 +376,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
 
         private final SerialExecutor executor = environment.executor(CHANNEL, TASKS_MAX);
 
-        /** Peers whose problem has been logged for the current connection. */
+        /** The peers for which a problem has been logged on the current connection. */
         private final Set<NodeId> reported = ConcurrentHashMap.newKeySet();
 
-        /** When each peer was first seen with another id, on the monotonic clock. */
+        /** The monotonic time at which each peer was first seen with a different cluster id. */
         private final Map<NodeId, Long> conflictsSinceNs = new ConcurrentHashMap<>();
 
         private final NodeTransport transport;
@@ -415,7 +423,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             }
         }
 
-        /** Checks the id of a peer; either id may have been confirmed since the handshake. */
+        /**
+         * Returns whether a peer must be disconnected because of its cluster id. Either id may have
+         * been confirmed since the handshake.
+         */
         private boolean isRefused(NodeId peer, FeatureState other) {
             FeatureState own = state;
             if (!own.conflictsWith(other)) {

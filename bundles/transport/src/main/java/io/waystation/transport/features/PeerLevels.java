@@ -15,10 +15,15 @@ public final class PeerLevels {
     private final Supplier<FeatureLevel> required;
     private volatile FeatureLevel minimum = FeatureLevel.V1;
 
-    /** The action's identity tells a peer's current connection from the one that it replaced. */
+    /**
+     * A peer's connection. The identity of its close action distinguishes it from a connection that
+     * it replaced.
+     */
     private record Connection(FeatureLevel supported, Runnable close) {}
 
     /**
+     * Creates an empty registry.
+     *
      * @param required supplies the level that peers must support
      */
     public PeerLevels(Supplier<FeatureLevel> required) {

@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Remembers the groups whose logs a node wrote above level 1 while it was standalone, or restored
- * from a backup, and then took into a cluster. Nodes at a lower level must never receive such a
- * log. Not thread-safe.
+ * Records the groups whose logs a node brought into a cluster after writing them above level 1 as a
+ * standalone node, or after restoring them from a backup. Nodes at a lower level must never receive
+ * such a log. Not thread-safe.
  */
 record StandaloneLogs(Path data) {
     private static final String FILE = "standalone-groups";
 
-    /** Names the group that a join sets aside. */
+    /** The file that names the group whose data a join discards. */
     private static final String DISCARDED = "left-group";
 
     /** Records the groups that exist now. Call it when the node first starts in a cluster. */
@@ -33,7 +33,7 @@ record StandaloneLogs(Path data) {
             DurableFiles.replace(
                     data.resolve(FILE),
                     entries.map(entry -> entry.getFileName().toString())
-                            // Directories that are no longer used have a suffix.
+                            // Skip the retired directories, whose names have a suffix.
                             .filter(name -> !name.contains(".") && !discarded.contains(name))
                             .collect(Collectors.joining("\n")));
         } catch (IOException e) {

@@ -1,5 +1,5 @@
 /**
- * Agrees on the feature level and the cluster id with the other nodes, and stores them. The
+ * Negotiates the feature level and the cluster id with the other nodes, and stores them. The
  * protocol is described in {@code docs/decisions/0014-feature-levels.md}.
  */
 @NullMarked

@@ -24,7 +24,7 @@ interface DiskProbe {
                 file.force(false);
                 return written == 1;
             } catch (IOException e) {
-                // The stores report errors; only a missing response is of interest here.
+                // The stores report I/O errors themselves; the probe only has to detect a hang.
                 return false;
             }
         };

@@ -34,12 +34,12 @@ import java.util.regex.Pattern;
  * Raises an alarm when this node's disk stalls, and suspends its replication and election channels
  * if healthy nodes can take over.
  *
- * <p>A node that has waited for half of the timeout sends its peers a request on every tick. A peer
- * responds only after a successful fsync, and only if nothing waits on its own disk. A late
- * response does not count, so no node withdraws when all disks are slow.
+ * <p>Once the disk has stalled for half of the timeout, the node sends its peers a health request
+ * on every tick. A peer responds only after a successful fsync, and only if its own disk is making
+ * progress. A late response is ignored, so no node withdraws when all disks are slow.
  *
- * <p>{@link #tick} is for one thread, which never accesses the disk or logs. Everything else is
- * thread-safe.
+ * <p>{@link #tick} must be called from a single thread, and never accesses the disk or logs. All
+ * other methods are thread-safe.
  */
 final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoCloseable {
     static final long TICK_MS = 500;
@@ -47,18 +47,21 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdog.class);
 
-    /** Strategies, Raft groups, the controller, and the choice of the node that notifies. */
+    /**
+     * Matches the channels to suspend: those of the strategies, the Raft groups, the controller,
+     * and the election of the node that sends notifications.
+     */
     private static final Predicate<String> SUSPENDED =
             Pattern.compile("group/.*|log\\d+-.*|controller|mastership|duty-.*").asMatchPredicate();
 
-    /** A message is one of these bytes, followed by the requester's tick number. */
+    /** The message types. A message is the type byte followed by the requester's tick number. */
     private static final byte REQUEST = 1;
 
     private static final byte HEALTHY = 2;
     private static final int MESSAGE_BYTES = 1 + Long.BYTES;
 
     /**
-     * What the watchdog may block on.
+     * The watchdog's operations that may block on the disk.
      *
      * @param probeThread runs the probes, one at a time
      * @param logThread writes the log, which may be on the stalled disk
@@ -67,7 +70,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
 
     private final int timeoutTicks;
 
-    /** A healthy disk responds within this many ticks. */
+    /** The number of ticks within which a healthy disk responds. */
     private final int promptTicks;
 
     private final NodeTransport transport;
@@ -78,10 +81,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private final StallDetector detector = new StallDetector();
     private final OwnProbe probe = new OwnProbe();
 
-    /** By peer: the tick number of its latest unanswered request. */
+    /** The tick number of each peer's latest unanswered request. */
     private final Map<NodeId, Long> requests = new ConcurrentHashMap<>();
 
-    /** By peer: the tick number of the latest request that it has confirmed. */
+    /** The tick number of the latest request that each peer has confirmed. */
     private final Map<NodeId, Long> confirmed = new ConcurrentHashMap<>();
 
     private volatile Wait longest = Wait.NONE;
@@ -104,14 +107,17 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         this.channel = transport.open("disk-health", this);
     }
 
-    /** Call every {@link #TICK_MS}. */
+    /**
+     * Samples the disk activities and updates the alarm. Must be called every {@link #TICK_MS}
+     * milliseconds.
+     */
     void tick() {
         tick++;
         List<DiskUser> current = new ArrayList<>(users.get());
         current.add(probe);
         Wait wait = detector.sample(current);
         longest = wait;
-        // The periodic probe finds a stall on an idle node.
+        // The periodic probe detects a stall even on an idle node.
         if (!requests.isEmpty() || tick % Math.max(1, timeoutTicks / 2) == 0) {
             probe.start();
         }

@@ -33,7 +33,10 @@ import java.util.concurrent.TimeUnit;
 public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdogComponent.class);
 
-    /** The node's settings; DS turns {@code _} into {@code .}. */
+    /**
+     * The node's settings. Declarative Services maps {@code _} in a method name to {@code .} in the
+     * key.
+     */
     public @interface Settings {
         String data_folder();
 
@@ -70,7 +73,10 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
                         TimeUnit.MILLISECONDS);
     }
 
-    /** Platform threads, because a blocked virtual thread would hold one of few carriers. */
+    /**
+     * Returns an executor that starts a platform thread per task. A virtual thread that blocks on
+     * the disk would occupy one of the few carrier threads.
+     */
     private static Executor threadPerTask(String name) {
         return task -> Thread.ofPlatform().daemon().name(name).start(task);
     }
@@ -83,7 +89,7 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
         }
     }
 
-    /** Watches a component from now on. */
+    /** Starts watching a component. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addUser(DiskUser user) {
         users.add(user);

@@ -1,7 +1,7 @@
 /**
- * Detects a stalled disk, and withdraws the node from replication and elections meanwhile. To the
- * other nodes that is a partition, so every strategy and the controller fail over by their usual
- * rules.
+ * Detects a stalled disk, and withdraws the node from replication and elections while the stall
+ * lasts. The other nodes see a network partition, so every strategy and the controller fail over by
+ * their usual rules.
  */
 @NullMarked
 package io.waystation.transport.health;

@@ -24,7 +24,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Validates an operator's changes and describes the result. */
+/**
+ * Implements TLS administration: validates and applies an operator's changes, and reports the
+ * cluster's TLS status.
+ */
 record ClusterTls(
         TlsService service,
         NodeTransport transport,
@@ -130,7 +133,10 @@ record ClusterTls(
                 });
     }
 
-    /** An isolated node may have an outdated CA, which its change would bring back. */
+    /**
+     * Requires a connected majority, because a change on an isolated node could reinstate its
+     * outdated CA.
+     */
     private void requireMajority() {
         Check.input(
                 service.isEnabled(), "TLS is disabled: run 'waystation tls mode permissive' first");

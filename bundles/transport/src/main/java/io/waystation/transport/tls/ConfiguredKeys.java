@@ -50,14 +50,17 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
         ConfiguredKeys keys = new ConfiguredKeys(identity, trust);
         keys.rejection(identity.chain())
                 .ifPresent(
-                        why -> {
+                        reason -> {
                             throw new WaystationException(
-                                    WaystationException.Category.ERROR, source + " " + why);
+                                    WaystationException.Category.ERROR, source + " " + reason);
                         });
         return keys;
     }
 
-    /** With a configured identity and authorities, every node's certificate must come from them. */
+    /**
+     * Returns the reason for rejecting a certificate chain, if any. When both an identity and
+     * authorities are configured, every node's certificate must be issued by those authorities.
+     */
     Optional<String> rejection(List<X509Certificate> chain) {
         if (identity == null || trust.isEmpty()) {
             return Optional.empty();

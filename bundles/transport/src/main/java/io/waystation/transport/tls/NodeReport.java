@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a node tells the others about its TLS.
+ * The TLS status that a node reports to its peers.
  *
- * @param chains by use: {@link #ISSUED}, {@link #CONFIGURED} or the setting of another port
- * @param problem why the last reload or renewal failed, or empty
+ * @param chains the certificate chains by use: {@link #ISSUED}, {@link #CONFIGURED} or the setting
+ *     of another port
+ * @param problem the reason why the last reload or renewal failed, or empty
  */
 record NodeReport(
         TlsPolicy minimum,

@@ -21,9 +21,9 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * TLS 1.3 between nodes. Both ends present their certificates and then prove the cluster secret for
- * this very session, which also admits a node that does not have the cluster CA yet. Used on the
- * transport's I/O thread.
+ * Provides TLS 1.3 between nodes. Both ends present their certificates and then prove the cluster
+ * secret with a proof that is bound to the session. This also admits a node that does not have the
+ * cluster CA yet. Used on the transport's I/O thread.
  */
 public final class PeerTls {
     private static final String BINDING_LABEL = "EXPORTER-Channel-Binding";
@@ -65,7 +65,7 @@ public final class PeerTls {
         return new SslHandler(engine);
     }
 
-    /** Returns why the peer's certificate is refused, if it is. */
+    /** Returns the reason for rejecting the peer's certificate, or empty if it is accepted. */
     public Optional<String> rejection(SSLSession session) {
         try {
             return rejection.apply(

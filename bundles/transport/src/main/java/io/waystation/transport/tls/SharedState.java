@@ -16,9 +16,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What all nodes agree on. Nodes exchange their copies and {@link #merge} them.
+ * The cluster-wide TLS state. Nodes exchange their copies and {@link #merge} them.
  *
- * @param modeRevision orders changes of the mode; 0 before the first
+ * @param modeRevision orders the changes of the mode; 0 before the first change
  */
 record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
     private static final int FORMAT = 1;
@@ -38,7 +38,10 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
             long revision,
             TlsIdentity current,
             @Nullable TlsIdentity next) {
-        /** A new or wiped node creates a CA before it meets the others, and must give it up. */
+        /**
+         * Orders unrelated CAs. A new or wiped node creates a CA before it contacts the cluster,
+         * and that CA must lose to the cluster's.
+         */
         private static final Comparator<Authority> SENIORITY =
                 Comparator.comparing(Authority::isShared)
                         .thenComparing(each -> each.clusteredMs > 0)
@@ -81,7 +84,7 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
                     : List.of(current.certificate(), next.certificate());
         }
 
-        /** Returns the top of each chain, which is what OpenSSL-based clients need. */
+        /** Returns the root certificate of each chain, which OpenSSL-based clients require. */
         List<X509Certificate> roots() {
             return Stream.of(current, next)
                     .filter(Objects::nonNull)
@@ -107,7 +110,10 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
         return later.with(authority.merge(other.authority));
     }
 
-    /** A mode that was chosen on a standalone node must not override a cluster's decision. */
+    /**
+     * Marks the state as used in a cluster. The mode revision is reset, so that a mode chosen on a
+     * standalone node does not override the cluster's.
+     */
     SharedState clustered(long nowMs) {
         return authority.clusteredMs() > 0
                 ? this
@@ -137,7 +143,7 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
                 .encode();
     }
 
-    /** Ends the error of {@link #decode} for a format that this release does not know. */
+    /** The suffix of the error message of {@link #decode} for an unknown format. */
     static final String NEWER_RELEASE = "is from a newer release";
 
     static SharedState decode(String text) {

@@ -24,13 +24,19 @@ import java.util.UUID;
 
 /** The files in {@code data/tls}, which only the node's user can read. Not thread-safe. */
 final class TlsDirectory {
-    /** The certificates that applications should trust. */
+    /** The file with the certificates that applications should trust. */
     static final String AUTHORITIES = "ca.pem";
 
-    /** What the command line on this machine trusts; exists only while TLS is enabled. */
+    /**
+     * The file with the certificates that the local command line trusts. It exists only while TLS
+     * is enabled.
+     */
     static final String LOCAL_TRUST = "local-trust.pem";
 
-    /** The certificates of all ports of this node, by which the command line recognizes its API. */
+    /**
+     * The file with the certificates of all ports of this node, which the command line uses to
+     * recognize the node's API.
+     */
     static final String PRESENTED = "presented.pem";
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsDirectory.class);
@@ -71,7 +77,10 @@ final class TlsDirectory {
         return state;
     }
 
-    /** Without a state the node would accept plaintext, so it does not start. */
+    /**
+     * Reads the second copy of the state. If that fails too, the node must not start, because it
+     * would accept plaintext.
+     */
     private SharedState readCopy(String problem) {
         String error = "Cannot read %s (%s)".formatted(directory.resolve(STATE), problem);
         if (problem.contains(SharedState.NEWER_RELEASE)) {
@@ -94,14 +103,14 @@ final class TlsDirectory {
     }
 
     void writeState(@Nullable SharedState state) {
-        // In this order, the second copy is never the older one.
+        // Write the second copy first, so that it is never older than the main file.
         String text = state == null ? "" : state.encode();
         write(STATE_COPY, text);
         write(STATE, text);
     }
 
     TlsIdentity createAuthority() {
-        // Distinct names let clients tell two generations apart during a rotation.
+        // Distinct names let clients distinguish the old and the new CA during a rotation.
         return issuer().authority(
                         "Waystation cluster CA " + UUID.randomUUID().toString().substring(0, 8),
                         AUTHORITY_DAYS);
@@ -151,7 +160,8 @@ final class TlsDirectory {
             if (text.isEmpty()) {
                 DurableFiles.delete(directory.resolve(name));
             } else if (!text.equals(read(name))) {
-                DurableFiles.replace(created().resolve(name), text, permissions("rw-------"));
+                DurableFiles.replace(
+                        ensureDirectory().resolve(name), text, permissions("rw-------"));
             }
         } catch (IOException e) {
             throw unwritable(e);
@@ -166,10 +176,10 @@ final class TlsDirectory {
     }
 
     private CertificateIssuer issuer() {
-        return new CertificateIssuer(created());
+        return new CertificateIssuer(ensureDirectory());
     }
 
-    private Path created() {
+    private Path ensureDirectory() {
         try {
             Files.createDirectories(directory, permissions("rwx------"));
             DurableFiles.fsync(directory.resolve(".."));

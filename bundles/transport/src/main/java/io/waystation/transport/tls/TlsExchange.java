@@ -34,7 +34,7 @@ final class TlsExchange implements ChannelListener {
     private final Runnable wake;
     private final Map<NodeId, String> inbox = new ConcurrentHashMap<>();
 
-    /** Per connection, the last text that was sent on it. */
+    /** The last text that was sent to each connected peer. */
     private final Map<NodeId, AtomicReference<String>> sent = new ConcurrentHashMap<>();
 
     private final Map<NodeId, Message> latest = new HashMap<>();
@@ -68,12 +68,12 @@ final class TlsExchange implements ChannelListener {
         }
     }
 
-    /** Thread-safe. */
+    /** Returns whether the peer is connected. Thread-safe. */
     boolean isConnected(NodeId peer) {
         return sent.containsKey(peer);
     }
 
-    /** Decodes what has arrived, and merges the states of all peers into the given one. */
+    /** Decodes the received messages, and merges the states of all peers into the given state. */
     @Nullable SharedState mergeInto(@Nullable SharedState own) {
         inbox.keySet().forEach(peer -> decode(peer, Objects.requireNonNull(inbox.remove(peer))));
         latest.keySet().removeIf(peer -> !isConnected(peer) && !members.get().contains(peer));
@@ -101,7 +101,7 @@ final class TlsExchange implements ChannelListener {
         }
     }
 
-    /** Returns a new, modifiable map in the order of the node ids. */
+    /** Returns the peers' latest reports in a new, modifiable map, sorted by node id. */
     Map<NodeId, NodeReport> reports() {
         Map<NodeId, NodeReport> reports = new TreeMap<>(Comparator.comparing(NodeId::value));
         latest.forEach((peer, message) -> reports.put(peer, message.report()));

@@ -40,12 +40,15 @@ import javax.net.ssl.SSLContext;
  * lock, and readers use an immutable view.
  */
 public final class TlsService implements NodeTls, AutoCloseable {
-    /** The transport connects this channel over encrypted links only: it carries the CA's key. */
+    /**
+     * The name of the TLS exchange channel. The transport connects it only over encrypted links,
+     * because it carries the CA's private key.
+     */
     public static final String CHANNEL = "tls";
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsService.class);
     private static final long POLL_MS = 2_000;
-    private static final long STOP_MS = 5_000;
+    private static final long STOP_TIMEOUT_MS = 5_000;
 
     private final TlsSetup setup;
     private final InstantSource clock;
@@ -116,13 +119,13 @@ public final class TlsService implements NodeTls, AutoCloseable {
         exchange.announce(ownReport(), view.state());
     }
 
-    private void apply(@Nullable SharedState wanted) {
+    private void apply(@Nullable SharedState desired) {
         Map<NodeId, NodeReport> reports = exchange.reports();
-        TlsPolicy mode = mode(wanted, reports.values());
+        TlsPolicy mode = mode(desired, reports.values());
         boolean isEnabled = mode != TlsPolicy.DISABLED;
         SharedState state =
-                wanted == null && isEnabled ? SharedState.initial(createAuthority()) : wanted;
-        // A CA from set-up gains seniority only when it is used.
+                desired == null && isEnabled ? SharedState.initial(createAuthority()) : desired;
+        // A CA that was created during setup gains seniority only once it is used.
         if (state != null && !setup.isStandalone() && (isEnabled || state.modeRevision() > 0)) {
             state = state.clustered(clock.millis());
         }
@@ -134,7 +137,10 @@ public final class TlsService implements NodeTls, AutoCloseable {
         publish(new TlsSnapshot(mode, state, identity, reports, configured.get().trust()));
     }
 
-    /** A node whose settings require TLS must be able to reach the ports of all others with it. */
+    /**
+     * Returns the effective mode. It is at least permissive if any peer's settings require TLS, so
+     * that this peer can reach this node's ports.
+     */
     private TlsPolicy mode(@Nullable SharedState state, Collection<NodeReport> others) {
         TlsPolicy mode = state == null ? setup.minimum() : setup.minimum().atLeast(state.mode());
         for (NodeReport other : others) {
@@ -255,7 +261,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
         exchange.close();
         thread.shutdownNow();
         try {
-            if (!thread.awaitTermination(STOP_MS, TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
                 LOG.warn("The TLS service is still running after shutdown");
             }
         } catch (InterruptedException e) {

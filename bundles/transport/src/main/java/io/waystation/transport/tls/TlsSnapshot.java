@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What is in effect on this node; replaced as a whole, so that handshakes need no lock.
+ * The TLS configuration in effect on this node. It is replaced atomically, so that handshakes need
+ * no lock.
  *
- * @param reports the last one of each node, including this one
+ * @param reports the latest report of each node, including this one
  * @param trust the certificates in {@code tls.trust}
  */
 record TlsSnapshot(
@@ -28,7 +29,7 @@ record TlsSnapshot(
     static final TlsSnapshot NONE =
             new TlsSnapshot(TlsPolicy.DISABLED, null, null, Map.of(), List.of());
 
-    /** Returns what applications should trust. */
+    /** Returns the certificates that applications should trust. */
     List<X509Certificate> authorities() {
         Set<X509Certificate> all = new LinkedHashSet<>();
         if (state != null && reports.values().stream().anyMatch(NodeReport::usesClusterAuthority)) {
@@ -41,7 +42,10 @@ record TlsSnapshot(
         return List.copyOf(all);
     }
 
-    /** Returns what the node trusts as a client. Reported certificates are valid under any name. */
+    /**
+     * Returns the certificates that this node trusts as a client. Certificates that nodes have
+     * reported are valid for any host name.
+     */
     List<X509Certificate> trusted() {
         return Stream.concat(
                         authorities().stream(),

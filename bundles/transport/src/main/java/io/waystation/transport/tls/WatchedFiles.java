@@ -22,7 +22,10 @@ final class WatchedFiles<T> implements Supplier<T> {
     private volatile String problem = "";
     private List<Object> loadedVersion;
 
-    /** Throws what {@code load} throws; failures of {@code reload} keep the previous value. */
+    /**
+     * Loads the initial value, and propagates any exception from {@code load}. A later failure of
+     * {@code reload} keeps the previous value.
+     */
     WatchedFiles(List<Path> files, Supplier<T> load, Supplier<T> reload) {
         this.files = files;
         this.reload = reload;

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Rules for situations that are hard to arrange with real connections. */
+/** Tests the state transitions for situations that are hard to arrange with real connections. */
 final class ClusterSnapshotTest {
 
     private static final NodeId SELF = new NodeId("n1");

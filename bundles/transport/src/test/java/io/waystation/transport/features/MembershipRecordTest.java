@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** The stored format of the membership record. */
+/** Pins the stored format of the membership record. */
 final class MembershipRecordTest {
     private static final String STORED =
             """

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Three watchdogs in one thread; a step is one tick of each. */
+/** Runs three watchdogs in one thread. A step advances each by one tick. */
 class DiskWatchdogTest {
     private static final int TIMEOUT_TICKS = 20;
 

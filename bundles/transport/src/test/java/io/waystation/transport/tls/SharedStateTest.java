@@ -27,7 +27,7 @@ class SharedStateTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 1_000})
-    void aJoiningNodeChangesNothingWhateverItsClock(long nowMs) {
+    void joiningNodeChangesNothingRegardlessOfItsClock(long nowMs) {
         SharedState joiner =
                 SharedState.initial(key).with(TlsPolicy.DISABLED, nowMs).clustered(nowMs);
 

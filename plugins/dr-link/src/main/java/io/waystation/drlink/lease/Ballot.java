@@ -1,23 +1,23 @@
 package io.waystation.drlink.lease;
 
 /**
- * A request to a voter; idempotent.
+ * An idempotent request to a voter.
  *
  * @param logId identifies the group's log
- * @param bytes a size of the log: for a grant, how far the primary may write; otherwise the highest
- *     such limit that the mirror accepts, or {@link #ANY_LOSS}
+ * @param bytes a log size. For a grant, it is the size up to which the primary may write; otherwise
+ *     it is the highest such limit that the mirror accepts, or {@link #ANY_LOSS}
  */
 public record Ballot(Motion motion, long logId, int epoch, long bytes) {
-    /** An operator has accepted whatever the failover loses. */
+    /** The limit that means that an operator has accepted any data loss. */
     public static final long ANY_LOSS = Long.MAX_VALUE;
 
-    /** What the voter is asked to do. */
+    /** The type of a request. */
     public enum Motion {
-        /** Grant or renew the lease. */
+        /** Grants or renews the lease. */
         GRANT,
-        /** Respond as to {@link #REVOKE}, but change nothing. */
+        /** Requests the response that {@link #REVOKE} would get, without changing any state. */
         PROBE,
-        /** Never grant a lease for this epoch again. */
+        /** Revokes the epoch, so that the voter never grants a lease for it again. */
         REVOKE
     }
 }

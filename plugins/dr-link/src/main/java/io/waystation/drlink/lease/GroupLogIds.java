@@ -15,9 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The witness's record of which log belongs to which group. Leases are per log, so a site without a
- * copy needs it to tell a new group from one that the other site writes. Each group has a file
- * {@code group-NAME} of one line: format version and log id in hexadecimal. Thread-safe; blocks.
+ * The witness's mapping from groups to log ids. Leases are per log, so a site without a copy needs
+ * this mapping to distinguish a new group from one that the other site writes. Each group has a
+ * one-line file {@code group-NAME} with the format version and the log id in hexadecimal.
+ * Thread-safe; blocks.
  */
 public record GroupLogIds(Path directory) {
     private static final Pattern LINE = Pattern.compile("1 (\\p{XDigit}{16})\n");

@@ -15,20 +15,21 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
     @FunctionalInterface
     public interface Member {
         /**
-         * Sends a ballot. The result always completes normally, if need be as {@code UNREACHABLE}.
+         * Sends a ballot. The future always completes normally, with {@code UNREACHABLE} if the
+         * request fails.
          */
-        CompletableFuture<Vote> ask(Ballot ballot);
+        CompletableFuture<Vote> requestVote(Ballot ballot);
     }
 
     /** Requests a lease, and reports the witness's and the mirror site's vote; either suffices. */
     void grant(Ballot ballot, Consumer<Vote> votes) {
-        var unusedWitness = witness.ask(ballot).thenAccept(votes);
+        var unusedWitness = witness.requestVote(ballot).thenAccept(votes);
         var unusedMirror = majority(ballot).thenAccept(votes);
     }
 
     /**
-     * Ends an epoch; the mirror may be promoted if the result is {@code ACCEPTED}. The probe comes
-     * first so that the loss of only the link or only the witness revokes nothing.
+     * Revokes an epoch; the mirror may be promoted if the result is {@code ACCEPTED}. A probe comes
+     * first, so that losing only the link or only the witness revokes nothing.
      *
      * @param bytes see {@link Ballot#bytes}
      */
@@ -39,17 +40,19 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
                 .thenCompose(vote -> ifAccepted(vote, this::majority, revoke));
     }
 
-    /** Returns whether the witness or the mirror site knows a later epoch. Changes nothing. */
-    public CompletableFuture<Boolean> knowsEpochAfter(long logId, int epoch) {
+    /** Returns whether the witness or the mirror site has seen a later epoch. Changes no state. */
+    public CompletableFuture<Boolean> hasSeenEpochAfter(long logId, int epoch) {
         Ballot probe = new Ballot(Ballot.Motion.PROBE, logId, epoch, Ballot.ANY_LOSS);
-        return witness.ask(probe)
+        return witness.requestVote(probe)
                 .thenCombine(
                         majority(probe),
                         (first, second) -> first == Vote.EPOCH_ENDED || second == Vote.EPOCH_ENDED);
     }
 
     private static CompletableFuture<Vote> ifAccepted(Vote vote, Member next, Ballot ballot) {
-        return vote == Vote.ACCEPTED ? next.ask(ballot) : CompletableFuture.completedFuture(vote);
+        return vote == Vote.ACCEPTED
+                ? next.requestVote(ballot)
+                : CompletableFuture.completedFuture(vote);
     }
 
     private CompletableFuture<Vote> majority(Ballot ballot) {
@@ -59,7 +62,7 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
         int needed = mirrorNodes.size() / 2 + 1;
         for (Member node : mirrorNodes) {
             var unused =
-                    node.ask(ballot)
+                    node.requestVote(ballot)
                             .thenAccept(
                                     vote -> {
                                         boolean decides =

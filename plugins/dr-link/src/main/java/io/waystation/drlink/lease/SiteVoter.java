@@ -8,16 +8,22 @@ import java.util.function.LongSupplier;
  * Grants and revokes site leases; runs on the witness and on every node of both sites. Thread-safe.
  */
 public final class SiteVoter {
-    /** A voter waits a tenth longer than the lease lasts, which covers clock drift. */
+    /**
+     * The divisor of the safety margin: a voter waits a tenth longer than the lease lasts, which
+     * covers clock drift.
+     */
     private static final int MARGIN_DIVISOR = 10;
 
     private final VoteStore store;
     private final LongSupplier clockNs;
     private final long promiseNs;
     private final long startNs;
-    private final Map<Long, Seat> seats = new ConcurrentHashMap<>();
+    private final Map<Long, LogVoter> logVoters = new ConcurrentHashMap<>();
 
-    /** Creates a voter. It assumes that its predecessor granted a lease just now. */
+    /**
+     * Creates a voter. Grant times are not persisted, so it assumes that a lease was granted just
+     * before it started.
+     */
     public SiteVoter(VoteStore store, LongSupplier clockNs, long leaseNs) {
         this.store = store;
         this.clockNs = clockNs;
@@ -27,15 +33,15 @@ public final class SiteVoter {
 
     /** Decides on a ballot; blocks until the decision is durable. */
     public Vote vote(Ballot ballot) {
-        return seats.computeIfAbsent(ballot.logId(), Seat::new).vote(ballot);
+        return logVoters.computeIfAbsent(ballot.logId(), LogVoter::new).vote(ballot);
     }
 
-    private final class Seat {
+    private final class LogVoter {
         private final long logId;
         private VoteStore.Promise promise;
         private long grantedNs = startNs;
 
-        Seat(long logId) {
+        LogVoter(long logId) {
             this.logId = logId;
             this.promise = store.read(logId);
         }

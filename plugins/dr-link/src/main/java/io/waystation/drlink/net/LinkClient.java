@@ -42,9 +42,9 @@ public final class LinkClient implements AutoCloseable {
     /**
      * Sends a request and waits for the response.
      *
-     * @param timeoutMs the longest time without a byte from the node
+     * @param timeoutMs the read timeout
      * @throws WaystationException {@code RETRY} if the connection fails, in which case the request
-     *     may have been executed; otherwise as the node's handler failed
+     *     may have been executed; otherwise the error of the node's handler
      */
     public PacketReader call(Consumer<PacketWriter> request, int timeoutMs) {
         PacketWriter packet = new PacketWriter().number(LinkFrames.VERSION);

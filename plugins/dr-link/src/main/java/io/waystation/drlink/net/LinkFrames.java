@@ -13,8 +13,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 
 /**
- * Writes and reads frames: the content's length, then LZ4 blocks, each after its compressed length.
- * With blocks, compression, transfer and decompression of one frame overlap.
+ * Writes and reads frames. A frame is the uncompressed length followed by LZ4 blocks, each prefixed
+ * with its compressed length. The blocks allow the compression, transfer and decompression of one
+ * frame to overlap.
  */
 final class LinkFrames {
     static final int VERSION = 1;
@@ -23,7 +24,7 @@ final class LinkFrames {
     static final int ERROR = 2;
     static final int REQUEST_BYTES_MAX = 64 << 10;
 
-    /** A full fetch plus one record of the maximum size. */
+    /** The maximum response size, which fits a full fetch plus one record of the maximum size. */
     static final int RESPONSE_BYTES_MAX = 44 << 20;
 
     private static final int BLOCK_BYTES = 256 << 10;

@@ -27,7 +27,7 @@ public final class LinkKeys {
     /**
      * Loads a PEM, PKCS #12 or JKS file once.
      *
-     * @param passwordFile its first line is the password of the store and the key
+     * @param passwordFile a file whose first line is the password of the store and the key
      * @throws WaystationException ({@code ERROR}) if the store is unreadable or has no key
      */
     public static LinkKeys load(Path keyStore, Path passwordFile) {
@@ -35,9 +35,9 @@ public final class LinkKeys {
     }
 
     /**
-     * Like {@link #load}, and follows changes of the file. Only the certificates in it are trusted,
-     * including that of its own key, so the nodes may share one key or have keys from one dedicated
-     * authority.
+     * Loads the keys like {@link #load}, and reloads them when the file changes. Only the
+     * certificates in the file are trusted, including that of its own key, so the nodes may share
+     * one key or have keys from one dedicated authority.
      */
     public static LinkKeys watch(NodeTls tls, Path keyStore, Path passwordFile) {
         Supplier<TlsFiles.Content> files =

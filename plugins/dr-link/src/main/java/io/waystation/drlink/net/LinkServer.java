@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 
 import javax.net.ssl.SSLSocket;
 
-/** The link's port, with a thread for each connection. Thread-safe. */
+/** The server on the link's port, with one thread per connection. Thread-safe. */
 public final class LinkServer implements AutoCloseable {
     static final int IDLE_TIMEOUT_MS = 60_000;
 
@@ -90,7 +90,8 @@ public final class LinkServer implements AutoCloseable {
     }
 
     private SSLSocket handshake(Socket plain) throws IOException {
-        // A deadline, not a read timeout: a slow unauthenticated peer must not keep its slot.
+        // Use a deadline instead of a read timeout, so that a slow unauthenticated peer cannot keep
+        // its connection slot.
         CompletableFuture<Boolean> finished = new CompletableFuture<>();
         var unused =
                 finished.completeOnTimeout(false, HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads what a {@link PacketWriter} wrote; fails with {@code ERROR} on malformed input. Not
- * thread-safe.
+ * Decodes a packet from a {@link PacketWriter}. Malformed input causes a {@code
+ * WaystationException} of category {@code ERROR}. Not thread-safe.
  */
 public final class PacketReader {
     private final ByteBuffer buffer;

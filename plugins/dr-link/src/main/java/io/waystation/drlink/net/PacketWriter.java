@@ -11,7 +11,7 @@ public final class PacketWriter {
 
     /** Appends an int64. */
     public PacketWriter number(long value) {
-        room(Long.BYTES).putLong(value);
+        ensureCapacity(Long.BYTES).putLong(value);
         return this;
     }
 
@@ -23,7 +23,7 @@ public final class PacketWriter {
     /** Appends the length and the remaining bytes of a buffer, which is left unchanged. */
     public PacketWriter bytes(ByteBuffer value) {
         number(value.remaining());
-        room(value.remaining()).put(value.duplicate());
+        ensureCapacity(value.remaining()).put(value.duplicate());
         return this;
     }
 
@@ -39,9 +39,11 @@ public final class PacketWriter {
         return this;
     }
 
-    /** Makes room for this many more bytes, so that a large packet is not copied as it grows. */
+    /**
+     * Reserves capacity for this many more bytes, so that a large packet is not copied as it grows.
+     */
     public PacketWriter reserve(int bytes) {
-        room(bytes);
+        ensureCapacity(bytes);
         return this;
     }
 
@@ -49,7 +51,7 @@ public final class PacketWriter {
         return buffer.duplicate().flip();
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             buffer = ByteBuffer.allocate(2 * buffer.position() + bytes).put(buffer.flip());
         }

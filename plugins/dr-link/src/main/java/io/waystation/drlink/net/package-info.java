@@ -1,7 +1,8 @@
 /**
- * Request and response over mutual TLS 1.3. A frame is an int32 length followed by that many bytes
- * of zlib data. A request starts with the protocol version; a response starts with an outcome:
- * success, retryable failure or error. A connection carries one request at a time.
+ * A request-response protocol over mutual TLS 1.3. A frame is the int32 length of its content,
+ * followed by the content in LZ4 blocks. A request starts with the protocol version; a response
+ * starts with an outcome: success, retryable failure or error. A connection carries one request at
+ * a time.
  */
 @NullMarked
 package io.waystation.drlink.net;

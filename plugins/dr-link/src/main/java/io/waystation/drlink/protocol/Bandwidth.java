@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * Limits the average rate at which a node receives compressed records and snapshots. Thread-safe.
  */
 public final class Bandwidth {
-    /** The most uncompressed bytes that one request asks for. */
+    /** The maximum number of uncompressed bytes that one request may fetch. */
     public static final int REQUEST_BYTES_MAX = 8 << 20;
 
     private static final int REQUESTS_PER_SECOND = 4;
@@ -32,7 +32,7 @@ public final class Bandwidth {
 
     synchronized void charge(int bytes) {
         if (bytesPerSecond > 0) {
-            // The time that the request itself took counts, up to one request's share.
+            // Credit the time that the request itself took, up to one request interval.
             long earliestNs = System.nanoTime() - TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
             paidUntilNs =
                     earliestNs

@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a node reports about one of its replicas.
+ * A node's report about one of its replicas.
  *
- * @param status null while the replica is closed
- * @param lagMs on a primary's master, the age of the oldest record that the mirror lacks; else -1
- * @param leaseLeftNs the remaining time of the site lease that this replica holds; else 0
- * @param problem what keeps the link from working; empty if nothing does
+ * @param status the replica's status, or null while it is closed
+ * @param lagMs on a primary's master, the age of the oldest record that the mirror lacks; otherwise
+ *     -1
+ * @param leaseLeftNs the remaining time of the site lease that this replica holds, or 0
+ * @param problem the reason why the link is not working, or empty
  */
 public record GroupReport(
         GroupName name,

@@ -18,7 +18,10 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Encodes and decodes the values in link messages. Each writer is followed by its reader. */
+/**
+ * Encodes and decodes the values in link messages. Stateless and thread-safe. Each encoding method
+ * is followed by its decoding method.
+ */
 public final class LinkCodec {
     private LinkCodec() {}
 

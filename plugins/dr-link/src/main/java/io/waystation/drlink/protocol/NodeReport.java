@@ -5,9 +5,10 @@ import io.waystation.spi.NodeId;
 import java.util.List;
 
 /**
- * What a node reports about itself.
+ * A node's report about itself and its replicas.
  *
- * @param hasWitness whether it writes only under a site lease
+ * @param hasWitness whether the node is configured with a witness, and so writes only under a site
+ *     lease
  */
 public record NodeReport(
         String site, NodeId node, String zone, boolean hasWitness, List<GroupReport> groups) {}

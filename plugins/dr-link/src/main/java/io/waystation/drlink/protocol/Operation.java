@@ -1,6 +1,9 @@
 package io.waystation.drlink.protocol;
 
-/** The first field of a request. {@link RemoteNode} shows the other fields and the responses. */
+/**
+ * The type of a request, which is its first field. {@link RemoteNode} defines the other fields and
+ * the responses.
+ */
 public enum Operation {
     REPORT,
     VOTE,
@@ -13,8 +16,11 @@ public enum Operation {
     FAILOVER,
     RESEED,
     SETTINGS,
-    /** Sent only to a site at feature level 3. */
+    /** Requests a replica's lineage. It is sent only to a site at feature level 3. */
     LINEAGE,
-    /** Sent to the witness. One of an earlier release responds with an error. */
+    /**
+     * Assigns a log id to a group on the witness. A witness of an earlier release responds with an
+     * error.
+     */
     ASSIGN_LOG
 }

@@ -16,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The requests that one node serves. Thread-safe; methods block and fail as {@link LinkClient#call}
- * does.
+ * A client stub for the requests that one node serves. Thread-safe; methods block and fail as
+ * {@link LinkClient#call} does.
  */
 public record RemoteNode(LinkClient client) {
     private static final int SHORT_TIMEOUT_MS = 5_000;
@@ -74,7 +74,7 @@ public record RemoteNode(LinkClient client) {
         return Lineage.decode(call(Operation.LINEAGE, group, READ_TIMEOUT_MS).bytes());
     }
 
-    /** Has the witness assign a log id to a group, and returns the id that the group then has. */
+    /** Assigns a log id to a group on the witness, and returns the group's resulting log id. */
     public long assignLog(GroupName group, long logId, boolean replaces) {
         return client.call(
                         out -> begin(out, Operation.ASSIGN_LOG, group).number(logId).flag(replaces),
@@ -87,7 +87,7 @@ public record RemoteNode(LinkClient client) {
         return LinkCodec.digest(call(Operation.DIGEST, group, READ_TIMEOUT_MS));
     }
 
-    /** Has a primary write a new snapshot. */
+    /** Creates a new snapshot on a primary. */
     public SnapshotManifest createSnapshot(GroupName group) {
         return LinkCodec.manifest(call(Operation.CREATE_SNAPSHOT, group, SNAPSHOT_TIMEOUT_MS));
     }
@@ -113,17 +113,17 @@ public record RemoteNode(LinkClient client) {
         return response.bytes();
     }
 
-    /** Has the primary's master hand the group to the other site. */
+    /** Requests that the primary's master transfer the group to the other site. */
     public DisasterRecovery.Transition switchover(GroupName group) {
         return LinkCodec.transition(call(Operation.SWITCHOVER, group, PROCEDURE_TIMEOUT_MS));
     }
 
-    /** Has the master of a site promote its site. */
+    /** Requests that a site's master promote its site. */
     public DisasterRecovery.Transition failover(GroupName group) {
         return LinkCodec.transition(call(Operation.FAILOVER, group, PROCEDURE_TIMEOUT_MS));
     }
 
-    /** Has the mirror's master mark its log as stale. */
+    /** Requests that the mirror's master mark its log as stale. */
     public void reseed(GroupName group) {
         call(Operation.RESEED, group, PROCEDURE_TIMEOUT_MS);
     }

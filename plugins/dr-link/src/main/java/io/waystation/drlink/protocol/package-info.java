@@ -1,4 +1,7 @@
-/** The requests between the nodes of two sites. Enum constants travel by name: never rename one. */
+/**
+ * The requests between the nodes of two sites. Enum constants are sent by name, so they must never
+ * be renamed.
+ */
 @NullMarked
 package io.waystation.drlink.protocol;
 

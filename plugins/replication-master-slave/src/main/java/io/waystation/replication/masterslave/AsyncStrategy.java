@@ -7,7 +7,10 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
-/** Acknowledged is what the master has durable: a failover may lose what was not committed. */
+/**
+ * The {@code async} strategy, which acknowledges a record once it is durable on the master. A
+ * failover can lose acknowledged records that were not yet committed. Thread-safe.
+ */
 @Component(service = ReplicationStrategy.class)
 public final class AsyncStrategy implements ReplicationStrategy {
 
@@ -16,7 +19,7 @@ public final class AsyncStrategy implements ReplicationStrategy {
 
     @Override
     public String name() {
-        return Promise.MASTER_ALONE.strategy();
+        return Promise.MASTER_ONLY.strategy();
     }
 
     @Override
@@ -26,6 +29,6 @@ public final class AsyncStrategy implements ReplicationStrategy {
 
     @Override
     public Replica open(ReplicaContext context) {
-        return new MasterSlaveReplica(context, Promise.MASTER_ALONE);
+        return new MasterSlaveReplica(context, Promise.MASTER_ONLY);
     }
 }

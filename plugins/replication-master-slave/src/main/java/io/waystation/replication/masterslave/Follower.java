@@ -8,22 +8,22 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** What a master knows of one slave. */
+/** A master's replication state for one slave. */
 final class Follower {
-    /** What may be under way to a slave. */
+    /** The maximum number of bytes in flight to a slave. */
     private static final int WINDOW_BYTES = 8 << 20;
 
     private static final int WINDOW_MESSAGES = 4096;
 
     private final NodeId node;
-    private final Deque<Sent> underWay = new ArrayDeque<>();
-    private long bytesUnderWay;
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
+    private long bytesInFlight;
     private long session;
     private long registration;
     private long nextIndex;
     private long durableIndex;
     private boolean isFollowing;
-    private boolean isGone;
+    private boolean isDisconnected;
 
     private record Sent(long lastIndex, long bytes) {}
 
@@ -35,8 +35,8 @@ final class Follower {
         return node;
     }
 
-    /** The slave begins anew. */
-    void greet(long newSession, long newRegistration) {
+    /** Starts or continues the log comparison of a session, in response to the slave's hello. */
+    void startSession(long newSession, long newRegistration) {
         if (newRegistration != registration) {
             // A restarted slave may have less than it acknowledged.
             durableIndex = 0;
@@ -44,21 +44,21 @@ final class Follower {
         session = newSession;
         registration = newRegistration;
         isFollowing = false;
-        isGone = false;
+        isDisconnected = false;
     }
 
-    /** The logs are the same up to an index. */
+    /** Starts replication after the given index, up to which both logs are identical. */
     void follow(long index, long durable) {
         isFollowing = true;
         nextIndex = index + 1;
         durableIndex = Math.min(durable, index);
-        underWay.clear();
-        bytesUnderWay = 0;
+        inFlight.clear();
+        bytesInFlight = 0;
     }
 
     void disconnect() {
         isFollowing = false;
-        isGone = true;
+        isDisconnected = true;
     }
 
     void acknowledge(long durable) {
@@ -69,20 +69,20 @@ final class Follower {
                 durable,
                 nextIndex);
         durableIndex = Math.max(durableIndex, durable);
-        while (!underWay.isEmpty() && underWay.getFirst().lastIndex() <= durable) {
-            bytesUnderWay -= underWay.removeFirst().bytes();
+        while (!inFlight.isEmpty() && inFlight.getFirst().lastIndex() <= durable) {
+            bytesInFlight -= inFlight.removeFirst().bytes();
         }
     }
 
-    /** Consecutive frames are under way. */
+    /** Records that consecutive frames have been sent and are in flight. */
     void sent(List<LogFrame> frames) {
         long bytes = 0;
         for (LogFrame frame : frames) {
             bytes += frame.payload().remaining();
         }
         nextIndex = frames.getLast().index() + 1;
-        underWay.addLast(new Sent(nextIndex - 1, bytes));
-        bytesUnderWay += bytes;
+        inFlight.addLast(new Sent(nextIndex - 1, bytes));
+        bytesInFlight += bytes;
     }
 
     boolean isInSession(long number) {
@@ -97,25 +97,25 @@ final class Follower {
         return registration;
     }
 
-    /** Whether it is sent frames as they come. */
+    /** Returns whether the logs have been matched, so that new frames are streamed to the slave. */
     boolean isFollowing() {
         return isFollowing;
     }
 
-    /** Whether its connection is gone and it has not come back. */
-    boolean isGone() {
-        return isGone;
+    /** Returns whether the slave has disconnected and has not sent a hello since. */
+    boolean isDisconnected() {
+        return isDisconnected;
     }
 
-    boolean hasRoom() {
-        return bytesUnderWay < WINDOW_BYTES && underWay.size() < WINDOW_MESSAGES;
+    boolean hasWindowSpace() {
+        return bytesInFlight < WINDOW_BYTES && inFlight.size() < WINDOW_MESSAGES;
     }
 
     long nextIndex() {
         return nextIndex;
     }
 
-    /** Up to where it has this master's log durable, as far as it has said. */
+    /** Returns the highest index of this master's log that the slave has reported as durable. */
     long durableIndex() {
         return durableIndex;
     }

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The in-sync set as its master knows it. While a change is under way nobody knows which of the two
- * sets an election would go by: what commits has to be on both.
+ * The master's view of the in-sync set. While a change is in flight, an election could use either
+ * the old or the new set, so a commit requires the members of both.
  */
 final class InSyncSet {
     private final Mastership mastership;
@@ -31,8 +31,8 @@ final class InSyncSet {
         return confirmed.inSync().contains(node);
     }
 
-    /** Who has to have what commits. */
-    Set<NodeId> needed() {
+    /** Returns the replicas that must have a frame before it commits. */
+    Set<NodeId> requiredForCommit() {
         if (proposed == null) {
             return confirmed.inSync();
         }
@@ -52,17 +52,23 @@ final class InSyncSet {
 
     void propose(Set<NodeId> next) {
         proposed = next;
-        ask();
+        sendProposal();
     }
 
-    /** Asks again for what is under way. */
-    void ask() {
+    /**
+     * Sends the pending proposal, if any, to the controller. It is called repeatedly until the
+     * controller decides.
+     */
+    void sendProposal() {
         if (proposed != null) {
             mastership.alterInSync(confirmed, proposed);
         }
     }
 
-    /** The controller has decided, for the proposed set or something else. */
+    /**
+     * Applies a controller decision, which ends the pending proposal whether or not it was
+     * accepted.
+     */
     void confirm(GroupDecision decision) {
         confirmed = decision;
         proposed = null;

@@ -23,18 +23,18 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A master's handling of replicas that its election did not consider. The master may have started
- * from an older disk, so it hands over to a replica that has all of its records and more. For the
- * group's executor.
+ * Handles, on a master, the replicas that its election did not consider. The master may have
+ * started from an outdated disk, so it hands over to a replica that has all of its records and
+ * more. Confined to the group's executor.
  */
 final class LateReplicas {
     /** How long a restarted master waits for connected replicas before it writes. */
     private static final long START_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a replica gets offers instead of probes. */
-    private static final long OFFER_NS = TimeUnit.SECONDS.toNanos(2);
+    /** How long the master responds to a replica with offers before it falls back to probes. */
+    private static final long OFFER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long YIELD_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long YIELD_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicaContext context;
     private final LocalLog log;
@@ -42,10 +42,13 @@ final class LateReplicas {
     private final Term term;
     private final long electedNs;
 
-    /** Connected replicas outside the in-sync set that a restarted master has not compared yet. */
+    /**
+     * The connected replicas outside the in-sync set whose logs a restarted master has not compared
+     * yet.
+     */
     private final Set<NodeId> uncompared = new TreeSet<>();
 
-    /** In-sync replicas that the election has waited for in vain. */
+    /** The in-sync replicas for which the election's wait timed out. */
     private final Set<NodeId> missing = new TreeSet<>();
 
     private final Map<NodeId, Offered> offers = new HashMap<>();
@@ -71,7 +74,7 @@ final class LateReplicas {
 
     /** Announces this master to the other members. */
     void inviteAll() {
-        // The first election and an unclean one have already considered every log.
+        // The first election and an unclean election have already considered every log.
         boolean mayBeStale =
                 !log.isVerified()
                         && log.lastIndex() > 0
@@ -86,17 +89,20 @@ final class LateReplicas {
         }
     }
 
-    /** Whether the term's first frame must wait; before it, a hand-over needs no rebuild. */
+    /**
+     * Returns whether the term's first frame must be delayed. A hand-over before that frame is
+     * written spares this replica a rebuild.
+     */
     boolean delaysStart() {
         return isYielding() || (!uncompared.isEmpty() && nowNs() - electedNs < START_DELAY_NS);
     }
 
-    /** Whether a hand-over is in progress, during which no record may be written. */
+    /** Returns whether a hand-over is in progress, during which no record may be written. */
     boolean isYielding() {
         return successor != null;
     }
 
-    /** Responds to a greeting with the probe, or with an offer if the replica may be ahead. */
+    /** Responds to a {@link Hello} with the probe, or with an offer if the replica may be ahead. */
     void respond(Follower follower, Hello hello, Probe probe) {
         if (successor != null && successor.node().equals(follower.node())) {
             return;
@@ -110,7 +116,7 @@ final class LateReplicas {
         boolean mayBeAhead = !log.isVerified() || !inSync.contains(follower.node());
         boolean canDecode = context.environment().features().isEnabled(FeatureLevel.V3);
         Offer offer =
-                mayBeAhead && canDecode && nowNs() - firstNs < OFFER_NS
+                mayBeAhead && canDecode && nowNs() - firstNs < OFFER_TIMEOUT_NS
                         ? offer(hello, probe)
                         : null;
         if (offer != null) {
@@ -120,7 +126,8 @@ final class LateReplicas {
     }
 
     private @Nullable Offer offer(Hello hello, Probe probe) {
-        // Records of an earlier generation were discarded on purpose.
+        // Records of an earlier generation were discarded deliberately, so they do not justify a
+        // hand-over.
         if (hello.index() <= probe.index() || !term.hasSameGeneration(hello.indexTerm())) {
             return null;
         }
@@ -131,8 +138,11 @@ final class LateReplicas {
                 : new Offer(probe, position, crc.getAsInt(), log.lastIndex() > probe.index());
     }
 
-    /** Starts the hand-over, unless something was written since the offer. */
-    void accepted(Follower follower) {
+    /**
+     * Starts the hand-over to a replica that accepted the offer, unless the log has grown since the
+     * offer.
+     */
+    void onOfferAccepted(Follower follower) {
         Offered offered = offers.get(follower.node());
         if (offered == null || isYielding()) {
             return;
@@ -148,25 +158,30 @@ final class LateReplicas {
         }
     }
 
-    /** A replica follows this master, so it has nothing that the master lacks. */
-    void followed(NodeId node) {
+    /**
+     * Records that a replica follows this master, and therefore has nothing that the master lacks.
+     */
+    void onFollowing(NodeId node) {
         uncompared.remove(node);
     }
 
-    /** A replica is no longer missing. */
-    void returned(NodeId node) {
+    /** Records that a missing replica has returned, and clears its alarm. */
+    void onReturned(NodeId node) {
         if (missing.remove(node)) {
             context.listener().alarms().clear(RecoveryAlarms.ELECTED_WITHOUT, node.value());
         }
     }
 
-    /** Continues a hand-over and updates the alarms. Call it after each decision and tick. */
+    /**
+     * Continues a hand-over and updates the alarms. Must be called after each controller decision
+     * and each tick.
+     */
     void update() {
         GroupDecision decision = inSync.confirmed();
         List.copyOf(missing).stream()
                 .filter(node -> !decision.members().containsKey(node))
-                .forEach(this::returned);
-        // By then the replicas that did report have greeted this master.
+                .forEach(this::onReturned);
+        // The delay gives the replicas that took part in the election time to contact this master.
         if (!hasRaisedAlarms && nowNs() - electedNs >= START_DELAY_NS) {
             hasRaisedAlarms = true;
             missing.forEach(
@@ -179,7 +194,7 @@ final class LateReplicas {
 
     private void continueYield(GroupDecision decision, Successor next) {
         if (decision.registration(next.node()) != next.registration()
-                || nowNs() - next.sinceNs() >= YIELD_NS) {
+                || nowNs() - next.sinceNs() >= YIELD_TIMEOUT_NS) {
             successor = null;
         } else if (inSync.contains(next.node())) {
             context.ports().mastership().yieldTo(decision, next.node(), next.common());
@@ -192,7 +207,7 @@ final class LateReplicas {
 
     /** Clears the alarms. */
     void close() {
-        List.copyOf(missing).forEach(this::returned);
+        List.copyOf(missing).forEach(this::onReturned);
     }
 
     private boolean send(NodeId to, Message message) {

@@ -16,29 +16,31 @@ import java.util.OptionalInt;
 import java.util.stream.LongStream;
 
 /**
- * This replica's log: how far it is durable, and where its terms begin. For the group's executor,
- * but that durability is told on any thread.
+ * This replica's log, with its durable index and term lookups. Confined to the group's executor,
+ * except that fsync completions arrive on any thread.
  */
 final class LocalLog {
     private final MessageLog log;
-    private final Runnable whenDurable;
-    private final Runnable whenVerified;
+    private final Runnable onDurable;
+    private final Runnable onVerified;
     private boolean isVerified;
     private long durableIndex;
-    private int cuts;
-    private boolean isAsked;
+    private int truncations;
+    private boolean isFsyncRequested;
 
-    /** Where the log ended when this replica last began a term as master. */
+    /** The end of the log when this replica last started a term as master. */
     private LogEnd beforeNewestTerm = LogEnd.EMPTY;
 
     /**
-     * @param whenDurable called on any thread when {@link #durableIndex} has grown
-     * @param whenVerified called when this log first has all that a master has committed
+     * Wraps a log.
+     *
+     * @param onDurable called on any thread when {@link #durableIndex} has advanced
+     * @param onVerified called when this log first contains everything that a master has committed
      */
-    LocalLog(MessageLog log, Runnable whenDurable, Runnable whenVerified) {
-        this.whenVerified = whenVerified;
+    LocalLog(MessageLog log, Runnable onDurable, Runnable onVerified) {
+        this.onVerified = onVerified;
         this.log = log;
-        this.whenDurable = whenDurable;
+        this.onDurable = onDurable;
     }
 
     LogBounds bounds() {
@@ -49,7 +51,10 @@ final class LocalLog {
         return log.bounds().lastIndex();
     }
 
-    /** Whether this log has had all committed frames since it was opened; it may be an old copy. */
+    /**
+     * Returns whether this log has contained all committed frames at some point since it was
+     * opened. Until then it may be an outdated copy.
+     */
     boolean isVerified() {
         return isVerified;
     }
@@ -57,13 +62,13 @@ final class LocalLog {
     void markVerified() {
         if (!isVerified) {
             isVerified = true;
-            whenVerified.run();
+            onVerified.run();
         }
     }
 
     /**
-     * Returns the checksum of the record that ends at a position, if it is at or before an index; 0
-     * at the start of the log.
+     * Returns the checksum of the record that ends exactly at the position, or 0 for position 0.
+     * The result is empty if there is no such record at or before {@code indexMax}.
      */
     OptionalInt crcOfRecordEndingAt(long position, long indexMax) {
         if (position == 0) {
@@ -77,7 +82,10 @@ final class LocalLog {
                 : OptionalInt.of(record.crc());
     }
 
-    /** Whether a retained frame after one index and up to another is a record. */
+    /**
+     * Returns whether any retained frame in the range {@code (afterIndex, throughIndex]} is a
+     * record.
+     */
     boolean hasRecord(long afterIndex, long throughIndex) {
         long first = Math.max(afterIndex + 1, bounds().firstIndex());
         return LongStream.rangeClosed(first, throughIndex)
@@ -85,7 +93,7 @@ final class LocalLog {
                 .anyMatch(frame -> frame != null && frame.kind() == FrameKind.RECORD);
     }
 
-    /** Store time of the last record; 0 without one, or if it is damaged. */
+    /** Returns the store time of the last record, or 0 if there is none or it is damaged. */
     long lastTimeMs() {
         try {
             long index = log.indexOf(log.bounds().endPosition() - 1);
@@ -101,24 +109,27 @@ final class LocalLog {
     }
 
     /**
-     * What was there before is durable when the log says so: the life before may not have waited.
+     * Requests an fsync unless one has been requested since the log was opened or truncated.
+     * Existing frames do not count as durable before that, because the previous process may not
+     * have fsynced them.
      */
-    void askForDurability() {
-        if (!isAsked) {
-            force();
+    void ensureInitialFsync() {
+        if (!isFsyncRequested) {
+            fsync();
         }
     }
 
     /**
-     * Can be read when this returns, and is durable some time after {@link #force}.
+     * Appends frames. They are readable when this method returns, and become durable some time
+     * after {@link #fsync}.
      *
-     * @throws WaystationException as {@link MessageLog#append(List)}
+     * @throws WaystationException as {@link MessageLog#append(List)} does
      */
     void append(List<LogFrame> frames) {
         log.append(frames);
     }
 
-    /** Appends a master's first frames, as {@link #append} does. */
+    /** Appends the first frames of a master's term, as {@link #append} does. */
     void beginTerm(List<LogFrame> frames) {
         LogEnd before = LogEnd.of(log.bounds());
         log.append(frames);
@@ -126,41 +137,42 @@ final class LocalLog {
     }
 
     /**
-     * Asks for all that was appended to be durable.
+     * Requests an asynchronous fsync of all appended frames.
      *
-     * @throws WaystationException as {@link MessageLog#force}
+     * @throws WaystationException as {@link MessageLog#force} does
      */
-    void force() {
+    void fsync() {
         long last = lastIndex();
-        int cut = cuts;
-        log.force(() -> forced(last, cut));
-        isAsked = true;
+        int truncationsAtRequest = truncations;
+        log.force(() -> onFsynced(last, truncationsAtRequest));
+        isFsyncRequested = true;
     }
 
-    private void forced(long index, int cut) {
+    private void onFsynced(long index, int truncationsAtRequest) {
         synchronized (this) {
-            // What was cut off meanwhile is not what stands there now.
-            if (cut != cuts || index <= durableIndex) {
+            // Ignore an fsync from before a truncation, because its index may now hold a different
+            // frame.
+            if (truncationsAtRequest != truncations || index <= durableIndex) {
                 return;
             }
             durableIndex = index;
         }
-        whenDurable.run();
+        onDurable.run();
     }
 
-    /** Forgets everything behind an index. */
-    void cut(long lastIndexKept) {
+    /** Truncates all frames after the given index. */
+    void truncateAfter(long lastIndexKept) {
         log.truncateSuffix(lastIndexKept);
         beforeNewestTerm = LogEnd.EMPTY;
         synchronized (this) {
-            cuts++;
+            truncations++;
             durableIndex = Math.min(durableIndex, lastIndexKept);
         }
-        isAsked = false;
-        askForDurability();
+        isFsyncRequested = false;
+        ensureInitialFsync();
     }
 
-    /** What was applied was committed, and cannot be cut off. */
+    /** Returns the applied index. Applied frames are committed and cannot be truncated. */
     long appliedIndex() {
         return log.appliedIndex();
     }
@@ -169,12 +181,12 @@ final class LocalLog {
         return log.read(index);
     }
 
-    /** The frames behind an index, to the end. */
-    Iterable<LogFrame> behind(long index) {
+    /** Returns the frames after the given index, up to the end of the log. */
+    Iterable<LogFrame> framesAfter(long index) {
         return log.behind(index);
     }
 
-    /** Of the frame at an index; null when it is no longer known. */
+    /** Returns the term of the frame at the index, or null if that frame is not in the log. */
     @Nullable Term termAt(long index) {
         LogBounds bounds = log.bounds();
         if (index == bounds.lastIndex()) {
@@ -184,7 +196,8 @@ final class LocalLog {
             LogFrame frame = log.read(index);
             return frame != null ? frame.term() : index == 0 ? Term.NONE : null;
         } catch (StoreDamagedException e) {
-            // A replica with the same log can thus follow a damaged master, and take over.
+            // Use the cached term, so that a replica with the same log can follow a damaged master
+            // and then take over.
             if (index == beforeNewestTerm.index()) {
                 return beforeNewestTerm.term();
             }
@@ -193,7 +206,8 @@ final class LocalLog {
     }
 
     /**
-     * The last index, up to a limit, whose frame has a term that is not later: terms never go down.
+     * Returns the highest index, up to a limit, whose frame has at most the given term. A binary
+     * search works because terms never decrease.
      */
     long lastIndexUpTo(long limit, Term term) {
         LogBounds bounds = log.bounds();
@@ -201,8 +215,8 @@ final class LocalLog {
         long high = Math.min(limit, bounds.lastIndex());
         // The limit is the usual result, and is tried first so that no older frame is read.
         for (long middle = high; low < high; middle = (low + high + 1) >>> 1) {
-            Term there = termAt(middle);
-            if (there == null || there.compareTo(term) <= 0) {
+            Term middleTerm = termAt(middle);
+            if (middleTerm == null || middleTerm.compareTo(term) <= 0) {
                 low = middle;
             } else {
                 high = middle - 1;

@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Is master in one term: from the election, through the commit of the log that was there, to the
- * end. For the group's executor.
+ * The master role for one term. After the election it commits the existing log, and then accepts
+ * and replicates records until the role ends. Confined to the group's executor.
  */
 final class MasterRole implements Role {
     private static final int MESSAGE_BYTES = 256 << 10;
@@ -41,48 +41,50 @@ final class MasterRole implements Role {
 
     private final ReplicaContext context;
     private final LocalLog log;
-    private final Promise ownPromise;
-    private final Answers answers;
+    private final Promise defaultAckMode;
+    private final AckTracker acks;
     private final Term term;
     private final boolean isLossless;
     private final InSyncSet inSync;
-    private final LagWatch lag;
+    private final LagTracker lag;
     private final LateReplicas late;
     private final Map<NodeId, Follower> followers = new TreeMap<>();
 
-    /** Of the last frame that starts the term. */
+    /** The index of the last of the frames that start the term, or {@link #NOT_STARTED}. */
     private long startIndex = NOT_STARTED;
 
     private WriteQuorum quorum;
     private long committedIndex;
-    private boolean isRuling;
-    private boolean hasLapsed;
+    private boolean isActive;
+    private boolean wasFenced;
     private boolean hasLeft;
 
     /**
-     * @param ownPromise that is given where decisions name no strategy
-     * @param election by which this node is master
-     * @param gone nodes whose connection is known to be gone
-     * @param isLossless as {@link Succession#isLossless}
+     * Creates the role.
+     *
+     * @param defaultAckMode the acknowledgement mode to use if a decision names no strategy
+     * @param election the decision that made this node the master
+     * @param disconnectedNodes the nodes that are known to be disconnected
+     * @param isLossless the result of {@link Succession#isLossless} for this term
      */
     MasterRole(
             ReplicaContext context,
             LocalLog log,
-            Promise ownPromise,
+            Promise defaultAckMode,
             GroupDecision election,
-            Set<NodeId> gone,
+            Set<NodeId> disconnectedNodes,
             boolean isLossless) {
         this.isLossless = isLossless;
         this.context = context;
         this.log = log;
-        this.ownPromise = ownPromise;
-        this.answers = new Answers(ownPromise.unlessNamed(election));
+        this.defaultAckMode = defaultAckMode;
+        this.acks = new AckTracker(defaultAckMode.overriddenBy(election));
         this.quorum = WriteQuorum.of(context.ports().options(), election);
         this.term = election.term();
         this.inSync = new InSyncSet(context.ports().mastership(), election);
-        this.lag = new LagWatch(lagMaxNs());
+        this.lag = new LagTracker(lagMaxNs());
         this.late = new LateReplicas(context, log, inSync);
-        gone.forEach(node -> follower(node).disconnect());
+        disconnectedNodes.forEach(node -> follower(node).disconnect());
     }
 
     private long lagMaxNs() {
@@ -97,10 +99,13 @@ final class MasterRole implements Role {
     public void start() {
         late.inviteAll();
         startTerm();
-        reconsider();
+        updateInSyncSet();
     }
 
-    /** The log as it is commits when these first frames of the term do. */
+    /**
+     * Writes the first frames of the term, unless that is done or must be delayed. Committing them
+     * also commits the existing log.
+     */
     private void startTerm() {
         if (startIndex != NOT_STARTED || late.delaysStart()) {
             return;
@@ -117,59 +122,67 @@ final class MasterRole implements Role {
     }
 
     /**
-     * @throws WaystationException ({@code RETRY}) when the promise could not be held
+     * Checks that this master can accept a write in the given term.
+     *
+     * @throws WaystationException ({@code RETRY}) if it cannot currently provide its
+     *     acknowledgement guarantee
      */
     void checkWritable(Term inTerm) {
-        if (!isRuling || !inTerm.equals(term) || late.isYielding()) {
+        if (!isActive || !inTerm.equals(term) || late.isYielding()) {
             throw new WaystationException(Category.RETRY, "Not master in term " + inTerm);
         }
         checkQuorum(inSync.confirmed().inSync());
         checkQuorum(inSync.next());
         if (isFenced()) {
-            throw new WaystationException(Category.RETRY, noLease());
+            throw new WaystationException(Category.RETRY, noLeaseMessage());
         }
     }
 
     /** Appends and replicates a record, or throws as {@link #checkWritable} does. */
     void propose(Term inTerm, BatchRecord record) {
         checkWritable(inTerm);
-        // A hole holds no message, so it may pass the limit; the controller then moves the limit.
+        // An offset gap holds no message, so it may exceed the reserved position limit; the
+        // controller then raises the limit.
         if (record.endPosition() >= inSync.confirmed().reach().limit()
                 && !record.contains(EntryKind.HOLE)) {
-            // It is moved on long before that, by any controller that still knows this master.
-            throw new WaystationException(Category.RETRY, noLease());
+            // A controller that still recognizes this master raises the limit long before it is
+            // reached.
+            throw new WaystationException(Category.RETRY, noLeaseMessage());
         }
         long index = log.lastIndex() + 1;
         log.append(List.of(new LogFrame(index, term, FrameKind.RECORD, record.bytes())));
-        answers.proposed(index, record.endPosition());
+        acks.proposed(index, record.endPosition());
         replicate();
     }
 
-    /** Slaves write while this log is forced. */
+    /**
+     * Sends new frames to the slaves before the local fsync starts, so that all replicas write in
+     * parallel.
+     */
     private void replicate() {
-        pumpAll();
-        log.force();
+        sendPendingToAll();
+        log.fsync();
     }
 
     /**
-     * The controller has decided something else about this mastership. Options that come with it
-     * hold for all that is not answered yet.
+     * Applies a new controller decision for the current term. Its options also apply to the records
+     * that are not yet acknowledged.
      */
-    void decided(GroupDecision decision) {
-        boolean wasEnough = refusal(inSync.confirmed().inSync()) == null;
+    void applyDecision(GroupDecision decision) {
+        boolean hadQuorum = refusal(inSync.confirmed().inSync()) == null;
         inSync.confirm(decision);
         late.update();
         followers.keySet().retainAll(decision.members().keySet());
         quorum = WriteQuorum.of(context.ports().options(), decision);
-        answers.change(ownPromise.unlessNamed(decision), log.lastIndex());
+        acks.changeMode(defaultAckMode.overriddenBy(decision), log.lastIndex());
         lag.lagMaxNs(lagMaxNs());
         String refusal = refusal(decision.inSync());
-        if (isRuling && wasEnough && refusal != null) {
+        if (isActive && hadQuorum && refusal != null) {
             context.listener().onDoubt(refusal);
         }
         updateZoneAlarm();
-        reconsider();
-        advance();
+        updateInSyncSet();
+        advanceCommit();
     }
 
     @Override
@@ -180,20 +193,21 @@ final class MasterRole implements Role {
         Follower follower = follower(from);
         if (message instanceof Hello hello) {
             try {
-                greeted(follower, hello);
+                onHello(follower, hello);
             } catch (StoreDamagedException e) {
-                // Stop, rather than drop the replicas that could take over without a loss.
+                // Stop this master rather than remove in-sync replicas that could take over without
+                // loss.
                 boolean stops =
-                        !isRuling && inSync.contains(from) && hello.index() >= log.appliedIndex();
+                        !isActive && inSync.contains(from) && hello.index() >= log.appliedIndex();
                 throw stops
                         ? new StoreDamagedException(Category.FATAL, String.valueOf(e.getMessage()))
                         : e;
             }
         } else if (follower.isInSession(message.session())) {
             switch (message) {
-                case Follow follow when !follower.isFollowing() -> followed(follower, follow);
-                case Accept accept -> late.accepted(follower);
-                case Ack ack when follower.isFollowing() -> acknowledged(follower, ack);
+                case Follow follow when !follower.isFollowing() -> onFollow(follower, follow);
+                case Accept accept -> late.onOfferAccepted(follower);
+                case Ack ack when follower.isFollowing() -> onAck(follower, ack);
                 default -> {}
             }
         }
@@ -202,26 +216,26 @@ final class MasterRole implements Role {
     @Override
     public void disconnected(NodeId peer) {
         follower(peer).disconnect();
-        reconsider();
+        updateInSyncSet();
     }
 
     @Override
-    public void durable() {
-        advance();
+    public void onDurable() {
+        advanceCommit();
     }
 
     @Override
     public void tick() {
         late.update();
         startTerm();
-        lag.mark(context.environment().clock().monotonicNs(), log.lastIndex());
-        inSync.ask();
-        reconsider();
+        lag.sample(context.environment().clock().monotonicNs(), log.lastIndex());
+        inSync.sendProposal();
+        updateInSyncSet();
         checkLease();
-        advance();
+        advanceCommit();
         for (Follower follower : followers.values()) {
             if (follower.isFollowing()) {
-                pump(follower);
+                sendPending(follower);
                 heartbeat(follower);
             }
         }
@@ -232,19 +246,19 @@ final class MasterRole implements Role {
         hasLeft = true;
         late.close();
         updateZoneAlarm();
-        if (isRuling) {
+        if (isActive) {
             context.listener().onSlave(term, null);
         }
     }
 
-    // --- slaves
+    // The methods below replicate to the slaves.
 
     private Follower follower(NodeId node) {
         return followers.computeIfAbsent(node, Follower::new);
     }
 
-    /** Up to which index the slaves that follow have the log. */
-    Map<NodeId, Long> following() {
+    /** Returns the durable index of each slave that is following this master. */
+    Map<NodeId, Long> followerIndexes() {
         return followers.values().stream()
                 .filter(Follower::isFollowing)
                 .collect(Collectors.toMap(Follower::node, Follower::durableIndex));
@@ -254,50 +268,54 @@ final class MasterRole implements Role {
         return inSync.confirmed().members().containsKey(node);
     }
 
-    private void greeted(Follower follower, Hello hello) {
-        follower.greet(hello.session(), hello.registration());
-        late.returned(follower.node());
+    private void onHello(Follower follower, Hello hello) {
+        follower.startSession(hello.session(), hello.registration());
+        late.onReturned(follower.node());
         long index = log.lastIndexUpTo(hello.index(), hello.indexTerm());
-        Term there = log.termAt(index);
-        if (there == null || isGone(index + 1)) {
+        Term indexTerm = log.termAt(index);
+        if (indexTerm == null || isTrimmed(index + 1)) {
             send(follower.node(), new Rebuild(term, hello.session()));
         } else {
             late.respond(
-                    follower, hello, new Probe(term, hello.session(), index, there, isLossless));
+                    follower,
+                    hello,
+                    new Probe(term, hello.session(), index, indexTerm, isLossless));
         }
     }
 
-    /** Whether a frame was there and is no longer kept. */
-    private boolean isGone(long index) {
+    /** Returns whether the frame at the index has been trimmed. */
+    private boolean isTrimmed(long index) {
         return index < log.bounds().firstIndex();
     }
 
-    private void followed(Follower follower, Follow follow) {
+    private void onFollow(Follower follower, Follow follow) {
         follower.follow(follow.index(), follow.durableIndex());
-        late.followed(follower.node());
+        late.onFollowing(follower.node());
         startTerm();
-        pump(follower);
-        advance();
+        sendPending(follower);
+        advanceCommit();
     }
 
-    private void acknowledged(Follower follower, Ack ack) {
+    private void onAck(Follower follower, Ack ack) {
         follower.acknowledge(ack.durableIndex());
-        advance();
+        advanceCommit();
         if (!inSync.contains(follower.node())) {
-            reconsider();
+            updateInSyncSet();
         }
-        pump(follower);
+        sendPending(follower);
     }
 
-    private void pumpAll() {
-        followers.values().forEach(this::pump);
+    private void sendPendingToAll() {
+        followers.values().forEach(this::sendPending);
     }
 
-    /** Sends what the slave lacks, as far as it may be under way. */
-    private void pump(Follower follower) {
+    /** Sends the slave the frames that it lacks, as far as its in-flight window allows. */
+    private void sendPending(Follower follower) {
         long last = log.lastIndex();
-        while (follower.isFollowing() && follower.nextIndex() <= last && follower.hasRoom()) {
-            if (isGone(follower.nextIndex())) {
+        while (follower.isFollowing()
+                && follower.nextIndex() <= last
+                && follower.hasWindowSpace()) {
+            if (isTrimmed(follower.nextIndex())) {
                 send(follower.node(), new Rebuild(term, follower.session()));
                 return;
             }
@@ -309,7 +327,10 @@ final class MasterRole implements Role {
         }
     }
 
-    /** As many as go into one message, at least one; none when the first is no longer kept. */
+    /**
+     * Returns as many frames as fit into one message, but at least one. The list is empty if the
+     * first frame is trimmed or damaged.
+     */
     private List<LogFrame> framesFrom(long index, long last) {
         List<LogFrame> frames = new ArrayList<>();
         int bytes = 0;
@@ -323,7 +344,10 @@ final class MasterRole implements Role {
         return frames;
     }
 
-    /** Damage stalls one catch-up, not this master; the store reports it. */
+    /**
+     * Returns a frame, or null if it is missing or damaged. Damage then stalls only one slave's
+     * catch-up instead of stopping this master, and the store reports it.
+     */
     private @Nullable LogFrame intactFrame(long index) {
         try {
             return log.read(index);
@@ -351,10 +375,10 @@ final class MasterRole implements Role {
         return context.ports().transport().send(to, message.encode());
     }
 
-    // --- the in-sync set
+    // The methods below maintain the in-sync set.
 
-    /** Proposes another set when there is one that is better. */
-    private void reconsider() {
+    /** Proposes a new in-sync set if a slave must be removed or has caught up. */
+    private void updateInSyncSet() {
         if (inSync.isChanging() || hasLeft || late.isYielding()) {
             return;
         }
@@ -362,7 +386,7 @@ final class MasterRole implements Role {
         for (NodeId node : inSync.confirmed().members().keySet()) {
             if (!node.equals(context.node())) {
                 Follower follower = follower(node);
-                if (next.contains(node) && holdsBack(follower)) {
+                if (next.contains(node) && shouldRemove(follower)) {
                     next.remove(node);
                 } else if (!next.contains(node) && hasCaughtUp(follower)) {
                     next.add(node);
@@ -375,26 +399,30 @@ final class MasterRole implements Role {
     }
 
     /**
-     * A master whose connections let nothing in any more misses everybody. It has no lease then,
-     * and leaves the set as it is: alone in it, nobody else could be elected.
+     * Returns whether a slave must leave the in-sync set because it is disconnected or lagging. An
+     * active master without a lease removes no slave: it may be the partitioned node, and if it
+     * were the only in-sync replica, no other could be elected.
      */
-    private boolean holdsBack(Follower follower) {
-        boolean isMissed = follower.isGone() || follower.durableIndex() < lag.dueIndex();
-        return isMissed && (!isRuling || holdsLease());
+    private boolean shouldRemove(Follower follower) {
+        boolean isOutOfSync = follower.isDisconnected() || follower.durableIndex() < lag.dueIndex();
+        return isOutOfSync && (!isActive || holdsLease());
     }
 
-    /** Has all that is committed, in the life that the controller knows, and keeps up. */
+    /**
+     * Returns whether a slave may join the in-sync set. It must have all committed frames, keep up
+     * with the log, and be the incarnation that is registered with the controller.
+     */
     private boolean hasCaughtUp(Follower follower) {
         long registered = inSync.confirmed().registration(follower.node());
-        return isRuling
+        return isActive
                 && follower.isFollowing()
                 && follower.registration() == registered
                 && follower.durableIndex() >= committedIndex
-                && follower.durableIndex() >= lag.lastMarked();
+                && follower.durableIndex() >= lag.lastSampledIndex();
     }
 
     private @Nullable String refusal(Set<NodeId> replicas) {
-        return answers.promise() == Promise.ALL_IN_SYNC ? quorum.refusal(replicas) : null;
+        return acks.mode() == Promise.ALL_IN_SYNC ? quorum.refusal(replicas) : null;
     }
 
     private void checkQuorum(Set<NodeId> replicas) {
@@ -406,7 +434,7 @@ final class MasterRole implements Role {
 
     private void updateZoneAlarm() {
         GroupDecision decision = inSync.confirmed();
-        boolean applies = !hasLeft && ownPromise.unlessNamed(decision) == Promise.ALL_IN_SYNC;
+        boolean applies = !hasLeft && defaultAckMode.overriddenBy(decision) == Promise.ALL_IN_SYNC;
         if (applies && !quorum.zones().isMetBy(decision.inSync())) {
             context.listener().alarms().raise(quorum.zones().alarm());
         } else {
@@ -414,15 +442,15 @@ final class MasterRole implements Role {
         }
     }
 
-    // --- promises
+    // The methods below commit and acknowledge records.
 
-    private void advance() {
+    private void advanceCommit() {
         if (hasLeft) {
             return;
         }
         long index = log.durableIndex();
-        Set<NodeId> needed = inSync.needed();
-        for (NodeId node : needed) {
+        Set<NodeId> required = inSync.requiredForCommit();
+        for (NodeId node : required) {
             if (!node.equals(context.node())) {
                 index = Math.min(index, follower(node).durableIndex());
             }
@@ -430,13 +458,13 @@ final class MasterRole implements Role {
         boolean mayCommit =
                 index >= startIndex
                         && index > committedIndex
-                        && (!isAlone(needed) || holdsLease())
-                        && isCovered();
+                        && (!isSoleReplica(required) || holdsLease())
+                        && isWithinReservedLimit();
         if (mayCommit) {
             committedIndex = index;
             context.listener().onCommitted(index);
-            if (!isRuling) {
-                isRuling = true;
+            if (!isActive) {
+                isActive = true;
                 log.markVerified();
                 context.listener().onMaster(term);
                 updateZoneAlarm();
@@ -445,27 +473,36 @@ final class MasterRole implements Role {
         acknowledge();
     }
 
-    /** Under {@code async} producers wait for this log alone. */
+    /**
+     * Acknowledges records under {@code async}, where producers wait only for the master's fsync.
+     */
     private void acknowledge() {
-        answers.committed(committedIndex);
+        acks.committed(committedIndex);
         long durable = log.durableIndex();
-        if (answers.areDue(durable) && holdsLease() && isCovered()) {
-            context.listener().onAcknowledged(answers.give(durable));
+        if (acks.hasDue(durable) && holdsLease() && isWithinReservedLimit()) {
+            context.listener().onAcknowledged(acks.takeDue(durable));
         }
     }
 
-    /** Whether the voters know how much can be lost with this master: it is the first to know. */
-    private boolean isCovered() {
+    /**
+     * Returns whether the position limit that the voters have reserved covers the end of this log,
+     * which bounds what can be lost with this master. The master is the first to learn of a new
+     * limit.
+     */
+    private boolean isWithinReservedLimit() {
         return context.ports().mastership().covers(term, log.bounds().endPosition());
     }
 
-    private boolean isAlone(Set<NodeId> needed) {
-        return needed.size() == 1;
+    private boolean isSoleReplica(Set<NodeId> required) {
+        return required.size() == 1;
     }
 
-    /** Whether nothing but the lease keeps another master from being elected meanwhile. */
+    /**
+     * Returns whether only the lease prevents this master from acknowledging writes after another
+     * has been elected.
+     */
     private boolean needsLease() {
-        return answers.promise() == Promise.MASTER_ALONE || isAlone(inSync.needed());
+        return acks.mode() == Promise.MASTER_ONLY || isSoleReplica(inSync.requiredForCommit());
     }
 
     private boolean holdsLease() {
@@ -474,25 +511,26 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Whether there is no promise to give: without a lease where one is needed, and also where
-     * nothing commits, since this is likely cut off then, and clients should not wait here.
+     * Returns whether writes must be refused for lack of a lease. That applies if the
+     * acknowledgement depends on the lease, and also if commits are stalled, because this master is
+     * then probably partitioned and clients should not wait for it.
      */
     private boolean isFenced() {
         boolean isStuck = committedIndex < lag.dueIndex();
         return (isStuck || needsLease()) && !holdsLease();
     }
 
-    /** Who waits for a promise that hangs on the lease is told when it is over. */
+    /** Fails the in-flight writes when this master becomes fenced. */
     private void checkLease() {
-        boolean isOver = isRuling && isFenced();
-        if (isOver && !hasLapsed) {
-            answers.forget();
-            context.listener().onDoubt(noLease());
+        boolean isFencedNow = isActive && isFenced();
+        if (isFencedNow && !wasFenced) {
+            acks.clear();
+            context.listener().onDoubt(noLeaseMessage());
         }
-        hasLapsed = isOver;
+        wasFenced = isFencedNow;
     }
 
-    private static String noLease() {
+    private static String noLeaseMessage() {
         return "the master has no valid lease from the controller";
     }
 }

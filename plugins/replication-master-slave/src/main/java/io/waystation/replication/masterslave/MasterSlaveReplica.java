@@ -22,41 +22,43 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One life of a replica: what the controller decides makes it master or slave, or neither while
- * there is no master. Everything happens on the group's executor; what comes from other threads is
- * left where it is found there, also when the executor's queue is full.
+ * One incarnation of a {@code sync} or {@code async} replica. The controller's decisions make it a
+ * master or a slave, or neither while there is no master. All logic runs on the group's executor.
+ * Other threads store their events in atomic fields, which each tick also checks, so no event is
+ * lost when the executor's queue is full.
  */
 final class MasterSlaveReplica implements Replica {
     static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ReplicaContext context;
-    private final Promise promise;
+    private final Promise defaultAckMode;
     private final LocalLog log;
     private final Succession succession;
-    private final Set<NodeId> gone = new TreeSet<>();
-    private final AtomicReference<@Nullable GroupDecision> news = new AtomicReference<>();
-    private final AtomicBoolean isDurableDue = new AtomicBoolean();
+    private final Set<NodeId> disconnectedNodes = new TreeSet<>();
+    private final AtomicReference<@Nullable GroupDecision> pendingDecision =
+            new AtomicReference<>();
+    private final AtomicBoolean isDurablePending = new AtomicBoolean();
     private @Nullable GroupDecision decision;
     private @Nullable Role role;
     private @Nullable Scheduled nextTick;
     private boolean isClosed;
 
-    MasterSlaveReplica(ReplicaContext context, Promise promise) {
+    MasterSlaveReplica(ReplicaContext context, Promise defaultAckMode) {
         this.context = context;
-        this.promise = promise;
-        this.succession = new Succession(context.node(), promise);
+        this.defaultAckMode = defaultAckMode;
+        this.succession = new Succession(context.node(), defaultAckMode);
         this.log =
                 new LocalLog(
                         context.log(),
-                        this::durableSomewhere,
+                        this::postDurable,
                         () -> context.ports().mastership().setVerified(true));
     }
 
     @Override
     public void start() {
-        log.askForDurability();
+        log.ensureInitialFsync();
         context.ports().mastership().setVerified(false);
-        context.ports().mastership().join(LogEnd.of(log.bounds()), this::decidedSomewhere);
+        context.ports().mastership().join(LogEnd.of(log.bounds()), this::postDecision);
         nextTick = context.executor().schedule(TICK_NS, this::tick);
     }
 
@@ -79,11 +81,11 @@ final class MasterSlaveReplica implements Replica {
 
     @Override
     public void receive(NodeId from, ByteBuffer message) {
-        gone.remove(from);
+        disconnectedNodes.remove(from);
         run(
                 () -> {
-                    // What was decided before it came goes before it.
-                    takeNews();
+                    // Apply any decision that arrived before this message first.
+                    processPendingEvents();
                     if (role != null) {
                         role.receive(from, Message.decode(message));
                     }
@@ -92,7 +94,7 @@ final class MasterSlaveReplica implements Replica {
 
     @Override
     public void disconnected(NodeId peer) {
-        gone.add(peer);
+        disconnectedNodes.add(peer);
         Role now = role;
         if (now != null) {
             run(() -> now.disconnected(peer));
@@ -101,7 +103,7 @@ final class MasterSlaveReplica implements Replica {
 
     @Override
     public Map<NodeId, Long> followers() {
-        return role instanceof MasterRole master ? master.following() : Map.of();
+        return role instanceof MasterRole master ? master.followerIndexes() : Map.of();
     }
 
     @Override
@@ -121,36 +123,36 @@ final class MasterSlaveReplica implements Replica {
         nextTick = context.executor().schedule(TICK_NS, this::tick);
         run(
                 () -> {
-                    log.askForDurability();
-                    takeNews();
+                    log.ensureInitialFsync();
+                    processPendingEvents();
                     if (role != null) {
                         role.tick();
                     }
                 });
     }
 
-    private void durableSomewhere() {
-        if (isDurableDue.compareAndSet(false, true)) {
-            context.executor().execute(() -> run(this::takeNews));
+    private void postDurable() {
+        if (isDurablePending.compareAndSet(false, true)) {
+            context.executor().execute(() -> run(this::processPendingEvents));
         }
     }
 
-    private void decidedSomewhere(GroupDecision latest) {
-        news.set(latest);
-        context.executor().execute(() -> run(this::takeNews));
+    private void postDecision(GroupDecision latest) {
+        pendingDecision.set(latest);
+        context.executor().execute(() -> run(this::processPendingEvents));
     }
 
-    private void takeNews() {
-        GroupDecision latest = news.getAndSet(null);
+    private void processPendingEvents() {
+        GroupDecision latest = pendingDecision.getAndSet(null);
         if (latest != null) {
-            decided(latest);
+            applyDecision(latest);
         }
-        if (isDurableDue.getAndSet(false) && role != null) {
-            role.durable();
+        if (isDurablePending.getAndSet(false) && role != null) {
+            role.onDurable();
         }
     }
 
-    private void decided(GroupDecision latest) {
+    private void applyDecision(GroupDecision latest) {
         GroupDecision last = decision;
         if (last != null && last.version() >= latest.version()) {
             return;
@@ -159,18 +161,19 @@ final class MasterSlaveReplica implements Replica {
         succession.decided(latest, log.isVerified());
         if (latest.isMaster(context.node())) {
             if (role instanceof MasterRole master && master.term().equals(latest.term())) {
-                master.decided(latest);
+                master.applyDecision(latest);
             } else if (latest.term().compareTo(log.bounds().lastTerm()) < 0) {
-                // The controller has returned with an older disk, and will elect again.
-                enter(null);
+                // The controller has restarted from an outdated disk, and will hold another
+                // election.
+                switchRole(null);
             } else {
-                enter(
+                switchRole(
                         new MasterRole(
                                 context,
                                 log,
-                                promise,
+                                defaultAckMode,
                                 latest,
-                                gone,
+                                disconnectedNodes,
                                 succession.isLossless(latest.term())));
             }
         } else {
@@ -181,10 +184,11 @@ final class MasterSlaveReplica implements Replica {
     private void follow(GroupDecision latest) {
         NodeId master = latest.master();
         if (master == null) {
-            enter(null);
+            switchRole(null);
             return;
         }
-        // A late report of an earlier life may have made this one report again.
+        // The registration can change: a late report from an earlier incarnation may have made this
+        // one register again.
         long registration = latest.registration(context.node());
         SlaveRole next =
                 new SlaveRole(
@@ -193,13 +197,13 @@ final class MasterSlaveReplica implements Replica {
                         master,
                         latest.term(),
                         registration,
-                        promise.unlessNamed(latest));
-        if (!(role instanceof SlaveRole slave && slave.isLike(next))) {
-            enter(next);
+                        defaultAckMode.overriddenBy(latest));
+        if (!(role instanceof SlaveRole slave && slave.isEquivalentTo(next))) {
+            switchRole(next);
         }
     }
 
-    private void enter(@Nullable Role next) {
+    private void switchRole(@Nullable Role next) {
         if (role != null) {
             role.leave();
         }

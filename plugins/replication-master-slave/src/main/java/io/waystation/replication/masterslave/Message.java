@@ -12,22 +12,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What replicas say to each other. Big-endian: int8 version (1), int8 kind, int64 term, int64
- * session, then what the kind has. A session is begun by the slave, with a number of its choice,
- * and ends with the next one it begins.
+ * The messages between a master and its slaves. The format is big-endian: int8 version (1), int8
+ * kind, int64 term, int64 session id, then the fields of the kind. A slave starts a session with a
+ * random id, and ends it by starting the next.
  *
  * <pre>
- *  master                         slave
- *    INVITE     ------------------>          "I am master now"
- *               <------------------  HELLO   "my log ends here, in this term"
- *    PROBE      ------------------>          "there mine has that term": as often as needed,
- *               <------------------  HELLO   "mine has another: how about there?"
- *               <------------------  FOLLOW  "the same here; I have cut off what was behind"
- *    OFFER      ------------------>          a PROBE from a master without later records
- *               <------------------  ACCEPT  "I have those and more: make me master"
- *    REBUILD    ------------------>          "what you lack I keep no longer", at any time
- *    APPEND     ------------------>          frames behind that, without a gap
- *               <------------------  ACK     durable up to here
+ * message  sender  meaning
+ * INVITE   master  announces a new master
+ * HELLO    slave   gives an index and its term, at first the end of the slave's log
+ * PROBE    master  gives the master's term at or before that index
+ *                  (HELLO and PROBE repeat until the terms match)
+ * FOLLOW   slave   confirms the match; the slave has truncated later frames
+ * OFFER    master  a PROBE from a master that has no later records
+ * ACCEPT   slave   has those records and more, and requests a hand-over
+ * REBUILD  master  has trimmed frames that the slave lacks; sent at any time
+ * APPEND   master  carries the next frames, without a gap
+ * ACK      slave   reports its durable index
  * </pre>
  *
  * <p>A slave of an earlier release drops an OFFER and repeats its HELLO until it gets a PROBE.
@@ -42,22 +42,27 @@ sealed interface Message {
 
     long session();
 
-    /** The sender is master, and takes who greets it. */
+    /**
+     * Announces that the sender is the master, and invites the receiver to send a {@link Hello}.
+     */
     record Invite(Term term, long session) implements Message {}
 
     /**
-     * @param registration of the slave's life with the controller
-     * @param index in the slave's log, behind which nothing need be looked at
-     * @param indexTerm of the frame there
+     * Proposes a point at which the two logs may match.
+     *
+     * @param registration identifies the slave's incarnation at the controller
+     * @param index the highest index of the slave's log that can still match
+     * @param indexTerm the term of the frame at that index
      */
     record Hello(Term term, long session, long registration, long index, Term indexTerm)
             implements Message {}
 
     /**
-     * The master's log has a frame of this term at this index, at or before what was greeted.
+     * Reports the term of the master's frame at an index, which is at most the index of the {@link
+     * Hello}.
      *
-     * @param isLossless whether the master has all that was acknowledged in the term before its
-     *     own; an optional last byte, which earlier releases ignore
+     * @param isLossless whether the master has everything that was acknowledged in the term before
+     *     its own; an optional last byte, which earlier releases ignore
      */
     record Probe(Term term, long session, long index, Term indexTerm, boolean isLossless)
             implements Message {
@@ -89,48 +94,54 @@ sealed interface Message {
     /** The slave accepts the offer of this session. */
     record Accept(Term term, long session) implements Message {}
 
-    /** The master no longer keeps the frames that the slave lacks. */
+    /**
+     * Reports that the master has trimmed frames that the slave lacks, so the slave must be
+     * rebuilt.
+     */
     record Rebuild(Term term, long session) implements Message {}
 
-    /** Up to the index the logs are the same; the slave's ends there. */
+    /** Confirms that the logs are identical up to the index, at which the slave's log now ends. */
     record Follow(Term term, long session, long index, long durableIndex) implements Message {}
 
     /**
-     * @param previousIndex before the first frame
-     * @param committedIndex of the master
-     * @param frames perhaps none
+     * Carries consecutive frames to a slave.
+     *
+     * @param previousIndex the index before the first frame
+     * @param committedIndex the master's commit index
+     * @param frames the frames; empty for a heartbeat
      */
     record Append(
             Term term, long session, long previousIndex, long committedIndex, List<LogFrame> frames)
             implements Message {}
 
+    /** Reports the index up to which the slave's log is durable. */
     record Ack(Term term, long session, long durableIndex) implements Message {}
 
     default ByteBuffer encode() {
         return switch (this) {
-            case Invite invite -> begin(invite, 0, 0).flip();
+            case Invite invite -> header(invite, 0, 0).flip();
             case Hello hello ->
-                    begin(hello, 1, 3 * Long.BYTES)
+                    header(hello, 1, 3 * Long.BYTES)
                             .putLong(hello.registration)
                             .putLong(hello.index)
                             .putLong(hello.indexTerm.value())
                             .flip();
             case Probe probe ->
-                    begin(probe, 2, 2 * Long.BYTES + flag(probe).length)
+                    header(probe, 2, 2 * Long.BYTES + flag(probe).length)
                             .putLong(probe.index)
                             .putLong(probe.indexTerm.value())
                             .put(flag(probe))
                             .flip();
             case Follow follow ->
-                    begin(follow, 3, 2 * Long.BYTES)
+                    header(follow, 3, 2 * Long.BYTES)
                             .putLong(follow.index)
                             .putLong(follow.durableIndex)
                             .flip();
             case Append append -> encode(append);
-            case Ack ack -> begin(ack, 5, Long.BYTES).putLong(ack.durableIndex).flip();
-            case Rebuild rebuild -> begin(rebuild, 6, 0).flip();
+            case Ack ack -> header(ack, 5, Long.BYTES).putLong(ack.durableIndex).flip();
+            case Rebuild rebuild -> header(rebuild, 6, 0).flip();
             case Offer offer ->
-                    begin(offer, 7, OFFER_LENGTH + flag(offer.probe).length)
+                    header(offer, 7, OFFER_LENGTH + flag(offer.probe).length)
                             .putLong(offer.probe.index)
                             .putLong(offer.probe.indexTerm.value())
                             .putLong(offer.position)
@@ -138,7 +149,7 @@ sealed interface Message {
                             .put((byte) (offer.isStarted ? 1 : 0))
                             .put(flag(offer.probe))
                             .flip();
-            case Accept accept -> begin(accept, 8, 0).flip();
+            case Accept accept -> header(accept, 8, 0).flip();
         };
     }
 
@@ -146,7 +157,7 @@ sealed interface Message {
         return probe.isLossless ? new byte[] {1} : new byte[0];
     }
 
-    private static ByteBuffer begin(Message message, int kind, int length) {
+    private static ByteBuffer header(Message message, int kind, int length) {
         return ByteBuffer.allocate(HEADER_LENGTH + length)
                 .put(VERSION)
                 .put((byte) kind)
@@ -160,7 +171,7 @@ sealed interface Message {
             length += FRAME_HEADER_LENGTH + frame.payload().remaining();
         }
         ByteBuffer out =
-                begin(append, 4, length)
+                header(append, 4, length)
                         .putLong(append.previousIndex)
                         .putLong(append.committedIndex)
                         .putInt(append.frames.size());
@@ -174,9 +185,11 @@ sealed interface Message {
     }
 
     /**
-     * @param in read from its position on; payloads are slices of it
-     * @throws WaystationException ({@code ERROR}) when this is no message of a version that is
-     *     known
+     * Decodes a message.
+     *
+     * @param in read from its position; the frames' payloads are slices of it
+     * @throws WaystationException ({@code ERROR}) if the message is malformed or of an unknown
+     *     version
      */
     static Message decode(ByteBuffer in) {
         Check.input(in.remaining() >= HEADER_LENGTH, "a message of %s bytes", in.remaining());
@@ -237,17 +250,22 @@ sealed interface Message {
         List<LogFrame> frames = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Check.input(in.remaining() >= FRAME_HEADER_LENGTH, "a frame is truncated");
-            Term of = term(in);
+            Term frameTerm = term(in);
             FrameKind kind = frameKind(in.get());
             int length = in.getInt();
             Check.input(length >= 0 && length <= in.remaining(), "a frame of %s bytes", length);
-            frames.add(new LogFrame(previous + 1 + i, of, kind, in.slice(in.position(), length)));
+            frames.add(
+                    new LogFrame(
+                            previous + 1 + i, frameTerm, kind, in.slice(in.position(), length)));
             in.position(in.position() + length);
         }
         return new Append(term, session, previous, committed, frames);
     }
 
-    /** What another node sends is no reason for this one to fail. */
+    /**
+     * Parses a frame kind. An unknown tag is a non-fatal error, because a peer's input must not
+     * stop this replica.
+     */
     private static FrameKind frameKind(byte tag) {
         try {
             return FrameKind.of(tag);

@@ -6,12 +6,12 @@ import io.waystation.spi.replication.GroupOptions;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** When producers are answered. */
+/** The condition under which a master acknowledges a record to its producer. */
 enum Promise {
-    /** When every member of the in-sync set has the record durable. */
+    /** Acknowledges a record when it is durable on every in-sync replica. */
     ALL_IN_SYNC("sync"),
-    /** When the master has it durable, and its lease holds. */
-    MASTER_ALONE("async");
+    /** Acknowledges a record when it is durable on the master and the master's lease is valid. */
+    MASTER_ONLY("async");
 
     private final String strategy;
 
@@ -19,17 +19,20 @@ enum Promise {
         this.strategy = strategy;
     }
 
-    /** Name of the strategy that promises it. */
+    /** Returns the name of the strategy that uses this mode. */
     String strategy() {
         return strategy;
     }
 
-    /** The one that a decision names; this one where it names none. */
-    Promise unlessNamed(GroupDecision decision) {
+    /**
+     * Returns the mode of the strategy that a decision names, or this mode if it names neither
+     * {@code sync} nor {@code async}.
+     */
+    Promise overriddenBy(GroupDecision decision) {
         return of(decision.options().getOrDefault(GroupOptions.STRATEGY, strategy)).orElse(this);
     }
 
-    /** That of a strategy; empty when it makes another one. */
+    /** Returns the mode of a strategy, or empty if it is neither {@code sync} nor {@code async}. */
     static Optional<Promise> of(String strategy) {
         return Stream.of(values()).filter(each -> each.strategy.equals(strategy)).findFirst();
     }

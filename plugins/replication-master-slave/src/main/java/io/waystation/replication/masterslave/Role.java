@@ -2,7 +2,7 @@ package io.waystation.replication.masterslave;
 
 import io.waystation.spi.NodeId;
 
-/** What a replica is for a time. For the group's executor. */
+/** The current role of a replica: master or slave. Confined to the group's executor. */
 interface Role {
 
     void start();
@@ -11,12 +11,12 @@ interface Role {
 
     void disconnected(NodeId peer);
 
-    /** More of this replica's log is durable. */
-    void durable();
+    /** Called when the durable index of this replica's log has advanced. */
+    void onDurable();
 
-    /** Called every {@link MasterSlaveReplica#TICK_NS}. */
+    /** Called every {@link MasterSlaveReplica#TICK_NS} nanoseconds. */
     void tick();
 
-    /** Another role takes over: nothing may come of this one any more. */
+    /** Ends this role. It must have no further effects afterwards. */
     void leave();
 }

@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/** Follows one master in one term. For the group's executor. */
+/** The slave role, which follows one master in one term. Confined to the group's executor. */
 final class SlaveRole implements Role {
-    /** Without an answer for so long it begins anew. */
-    private static final long SILENCE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The time without a message from the master after which the slave starts a new session. */
+    private static final long SESSION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -34,32 +34,38 @@ final class SlaveRole implements Role {
     private final NodeId master;
     private final Term term;
     private final long registration;
-    private final Promise promise;
+    private final Promise ackMode;
     private final List<LogFrame> received = new ArrayList<>();
 
-    private State state = State.ASKING;
+    private State state = State.MATCHING;
     private long session;
-    private long heardNs;
+    private long lastReceivedNs;
     private long committedByMaster;
     private boolean isFlushQueued;
 
-    /** The master's first commit index in this session; with it, this log is verified. */
+    /**
+     * The master's first commit index in this session. The log is verified once it is durable up to
+     * that index.
+     */
     private long indexToVerify = UNKNOWN;
 
     private enum State {
-        /** Looks for the point where the logs part. */
-        ASKING,
-        /** Has the master's log, up to its own end. */
+        /** The slave is searching for the last frame that both logs share. */
+        MATCHING,
+        /** The slave's log is a prefix of the master's, and it receives new frames. */
         FOLLOWING,
-        /** Cannot follow with the data that it has. */
-        OVERRULED,
-        /** Another role has taken over. */
-        LEFT
+        /** The slave cannot follow with its current data and must be rebuilt. */
+        NEEDS_REBUILD,
+        /** The role has ended. */
+        ENDED
     }
 
     /**
-     * @param registration of this life with the controller
-     * @param promise what this node would promise as master; nodes' own settings can differ
+     * Creates the role.
+     *
+     * @param registration identifies this incarnation at the controller
+     * @param ackMode the acknowledgement mode that this node would use as master; the nodes' own
+     *     settings can differ
      */
     SlaveRole(
             ReplicaContext context,
@@ -67,17 +73,17 @@ final class SlaveRole implements Role {
             NodeId master,
             Term term,
             long registration,
-            Promise promise) {
+            Promise ackMode) {
         this.context = context;
         this.log = log;
         this.master = master;
         this.term = term;
         this.registration = registration;
-        this.promise = promise;
+        this.ackMode = ackMode;
     }
 
-    /** Whether it follows the same master in the same term, in the same life. */
-    boolean isLike(SlaveRole other) {
+    /** Returns whether the other role has the same master, term and registration. */
+    boolean isEquivalentTo(SlaveRole other) {
         return master.equals(other.master)
                 && term.equals(other.term)
                 && registration == other.registration;
@@ -86,7 +92,7 @@ final class SlaveRole implements Role {
     @Override
     public void start() {
         context.listener().onSlave(term, master);
-        begin();
+        startSession();
     }
 
     @Override
@@ -95,15 +101,15 @@ final class SlaveRole implements Role {
             return;
         }
         if (message instanceof Invite) {
-            if (state == State.ASKING) {
-                begin();
+            if (state == State.MATCHING) {
+                startSession();
             }
         } else if (message.session() == session) {
-            heardNs = nowNs();
+            lastReceivedNs = nowNs();
             switch (message) {
-                case Probe probe when state == State.ASKING -> compare(probe);
-                case Offer offer when state == State.ASKING -> consider(offer);
-                case Append append when state == State.FOLLOWING -> take(append);
+                case Probe probe when state == State.MATCHING -> onProbe(probe);
+                case Offer offer when state == State.MATCHING -> onOffer(offer);
+                case Append append when state == State.FOLLOWING -> onAppend(append);
                 case Rebuild rebuild -> context.listener().onRebuild(master);
                 default -> {}
             }
@@ -113,12 +119,12 @@ final class SlaveRole implements Role {
     @Override
     public void disconnected(NodeId peer) {
         if (peer.equals(master)) {
-            begin();
+            startSession();
         }
     }
 
     @Override
-    public void durable() {
+    public void onDurable() {
         if (state == State.FOLLOWING) {
             acknowledge();
             commit();
@@ -127,8 +133,8 @@ final class SlaveRole implements Role {
 
     @Override
     public void tick() {
-        if (nowNs() - heardNs > SILENCE_MAX_NS) {
-            begin();
+        if (nowNs() - lastReceivedNs > SESSION_TIMEOUT_NS) {
+            startSession();
         } else {
             flush();
         }
@@ -136,35 +142,42 @@ final class SlaveRole implements Role {
 
     @Override
     public void leave() {
-        state = State.LEFT;
+        state = State.ENDED;
     }
 
-    /** What is received and not written is forgotten: it will be sent again. */
-    private void begin() {
-        if (state == State.OVERRULED) {
-            heardNs = nowNs();
+    /**
+     * Starts a new session. Frames that were received but not written are discarded, and the master
+     * sends them again.
+     */
+    private void startSession() {
+        if (state == State.NEEDS_REBUILD) {
+            lastReceivedNs = nowNs();
             context.listener().onRebuild(master);
             return;
         }
-        state = State.ASKING;
+        state = State.MATCHING;
         received.clear();
         indexToVerify = UNKNOWN;
         session = context.environment().random().nextLong();
-        heardNs = nowNs();
-        greet(log.lastIndex());
+        lastReceivedNs = nowNs();
+        sendHello(log.lastIndex());
     }
 
-    private void greet(long index) {
-        Term there = log.termAt(index);
-        if (there != null) {
-            send(new Hello(term, session, registration, index, there));
-        } else if (keep(Math.max(index, log.bounds().firstIndex() - 1), false)) {
-            giveUp(index);
+    private void sendHello(long index) {
+        Term indexTerm = log.termAt(index);
+        if (indexTerm != null) {
+            send(new Hello(term, session, registration, index, indexTerm));
+        } else if (quarantineAfter(Math.max(index, log.bounds().firstIndex() - 1), false)) {
+            requestRebuild(index);
         }
     }
 
-    /** The checksum proves that the master's records are these, whatever the terms say. */
-    private void consider(Offer offer) {
+    /**
+     * Accepts a hand-over offer if this log has all of the master's records and more, and otherwise
+     * treats it as a probe. The checksum proves that the records are identical, which equal terms
+     * do not.
+     */
+    private void onOffer(Offer offer) {
         Probe probe = offer.probe();
         long through = offer.isStarted() ? log.appliedIndex() : log.lastIndex();
         if (probe.indexTerm().equals(log.termAt(probe.index()))
@@ -174,51 +187,56 @@ final class SlaveRole implements Role {
                 && log.hasRecord(probe.index(), through)) {
             send(new Accept(term, session));
         } else {
-            compare(probe);
+            onProbe(probe);
         }
     }
 
-    private void compare(Probe probe) {
+    private void onProbe(Probe probe) {
         if (probe.indexTerm().equals(log.termAt(probe.index()))) {
             follow(probe);
         } else {
-            greet(log.lastIndexUpTo(probe.index(), probe.indexTerm()));
+            sendHello(log.lastIndexUpTo(probe.index(), probe.indexTerm()));
         }
     }
 
     private void follow(Probe probe) {
         long index = probe.index();
         if (log.lastIndex() > index) {
-            if (!keep(index, isTailUnacknowledged(probe))) {
+            if (!quarantineAfter(index, isTailUnacknowledged(probe))) {
                 return;
             }
             if (log.appliedIndex() > index) {
-                giveUp(index);
+                requestRebuild(index);
                 return;
             }
-            log.cut(index);
+            log.truncateAfter(index);
         }
         state = State.FOLLOWING;
         send(new Follow(term, session, index, log.durableIndex()));
     }
 
-    /** Whether the master's proof covers every frame after the probed one. */
+    /**
+     * Returns whether the frames after the probed index are proven never to have been acknowledged.
+     */
     private boolean isTailUnacknowledged(Probe probe) {
         Term last = log.bounds().lastTerm();
         return probe.isLossless()
-                && promise == Promise.ALL_IN_SYNC
+                && ackMode == Promise.ALL_IN_SYNC
                 && log.appliedIndex() <= probe.index()
                 && last.next().equals(term)
                 && last.equals(log.termAt(probe.index() + 1));
     }
 
-    /** Keeps what is behind an index; when there is no room, the next session tries again. */
-    private boolean keep(long index, boolean isUnacknowledged) {
+    /**
+     * Copies the frames after an index to the quarantine. Returns false if it is full, in which
+     * case the next session retries.
+     */
+    private boolean quarantineAfter(long index, boolean isUnacknowledged) {
         try {
             if (isUnacknowledged) {
-                context.ports().quarantine().keepUnacknowledged(term, log.behind(index));
+                context.ports().quarantine().keepUnacknowledged(term, log.framesAfter(index));
             } else {
-                context.ports().quarantine().keep(term, log.behind(index));
+                context.ports().quarantine().keep(term, log.framesAfter(index));
             }
             return true;
         } catch (WaystationException e) {
@@ -229,23 +247,29 @@ final class SlaveRole implements Role {
         }
     }
 
-    /** What was committed here cannot be cut off: only other data can take its place. */
-    private void giveUp(long index) {
-        if (!isOverruled() && log.hasRecord(index, log.appliedIndex())) {
+    /**
+     * Requests a rebuild, because frames that were committed on this replica conflict with the
+     * master's log and cannot be truncated.
+     */
+    private void requestRebuild(long index) {
+        if (!isFromEarlierGeneration() && log.hasRecord(index, log.appliedIndex())) {
             context.listener().alarms().raise(RecoveryAlarms.ahead(context.node(), master));
         }
-        state = State.OVERRULED;
+        state = State.NEEDS_REBUILD;
         context.listener().onRebuild(master);
     }
 
-    /** Whether an unclean election may have taken back what was committed here. */
-    private boolean isOverruled() {
+    /**
+     * Returns whether an unclean election may have discarded frames that were committed on this
+     * replica.
+     */
+    private boolean isFromEarlierGeneration() {
         return log.bounds().lastTerm().generation() < term.generation();
     }
 
-    private void take(Append append) {
+    private void onAppend(Append append) {
         if (append.previousIndex() != log.lastIndex() + received.size()) {
-            begin();
+            startSession();
             return;
         }
         committedByMaster = Math.max(committedByMaster, append.committedIndex());
@@ -257,7 +281,7 @@ final class SlaveRole implements Role {
             acknowledge();
             commit();
         } else if (!isFlushQueued) {
-            // What comes until this has its turn is written with it.
+            // Frames that arrive before the queued flush runs are written in the same batch.
             isFlushQueued = context.executor().execute(this::flushQueued);
         }
     }
@@ -274,13 +298,14 @@ final class SlaveRole implements Role {
         try {
             log.append(List.copyOf(received));
             received.clear();
-            log.force();
+            log.fsync();
         } catch (WaystationException e) {
             if (e.category() == Category.FATAL) {
                 throw e;
             }
-            // No room on the disk, or damaged on the way: it is sent again.
-            begin();
+            // The disk is full, or a frame was corrupted in transit. A new session makes the master
+            // send the frames again.
+            startSession();
         }
     }
 

@@ -7,34 +7,39 @@ import io.waystation.spi.mastership.GroupDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a replica's decisions to prove that its election loses nothing that was acknowledged.
- * Under {@code sync} a record is acknowledged only when every in-sync replica has it, so the proof
- * holds for a replica that was running and in sync in the previous term. For the group's executor.
+ * Tracks the controller's decisions in order to prove that this replica's election loses no
+ * acknowledged record. Under {@code sync} a record is acknowledged only when every in-sync replica
+ * has it, so the proof holds for a replica that was running and in sync in the previous term.
+ * Confined to the group's executor.
  */
 final class Succession {
-    /** A larger step between versions could hide a change to {@code async} and back. */
+    /**
+     * The largest version difference between two observed decisions for which the proof holds. A
+     * larger one could hide a change to {@code async} and back.
+     */
     private static final long VERSION_STEP_MAX = 2;
 
     private final NodeId self;
-    private final Promise ownPromise;
+    private final Promise defaultAckMode;
     private @Nullable GroupDecision last;
     private @Nullable Term lastAsyncTerm;
     private @Nullable Term losslessTerm;
 
-    Succession(NodeId self, Promise ownPromise) {
+    Succession(NodeId self, Promise defaultAckMode) {
         this.self = self;
-        this.ownPromise = ownPromise;
+        this.defaultAckMode = defaultAckMode;
     }
 
     /**
      * Records the next decision.
      *
-     * @param isVerified whether this log has caught up with a master, and so is no older copy
+     * @param isVerified whether this log has caught up with a master, and is therefore not an
+     *     outdated copy
      */
     void decided(GroupDecision next, boolean isVerified) {
         GroupDecision before = last;
         last = next;
-        if (ownPromise.unlessNamed(next) != Promise.ALL_IN_SYNC) {
+        if (defaultAckMode.overriddenBy(next) != Promise.ALL_IN_SYNC) {
             lastAsyncTerm = next.term();
         } else if (before != null
                 && isVerified
@@ -46,7 +51,10 @@ final class Succession {
         }
     }
 
-    /** Whether this log began a term with all that was acknowledged in the term before it. */
+    /**
+     * Returns whether this log started the given term with everything that was acknowledged in the
+     * previous term.
+     */
     boolean isLossless(Term term) {
         return term.equals(losslessTerm);
     }

@@ -7,7 +7,10 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
-/** Acknowledged is what every member of the in-sync set has durable. */
+/**
+ * The {@code sync} strategy, which acknowledges a record once it is durable on every in-sync
+ * replica. Thread-safe.
+ */
 @Component(service = ReplicationStrategy.class)
 public final class SyncStrategy implements ReplicationStrategy {
 

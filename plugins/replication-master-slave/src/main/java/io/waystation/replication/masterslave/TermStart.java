@@ -11,29 +11,31 @@ import io.waystation.spi.replication.ReplicaContext;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What a master writes before anything else. */
+/** Writes the frames with which a master starts its term. */
 final class TermStart {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY_PAYLOAD = ByteBuffer.allocate(0);
 
     private TermStart() {}
 
     /**
-     * Writes a frame with which the log as it is commits; and a hole, where others may have used
-     * what comes next.
+     * Writes a no-op frame, whose commit also commits the existing log. If a lost master may have
+     * used positions beyond the end of this log, it also writes an offset gap that skips them.
      *
-     * @return what was written
-     * @throws io.waystation.spi.WaystationException ({@code RETRY}) when there is no room for it
+     * @return the frames that were written
+     * @throws io.waystation.spi.WaystationException ({@code RETRY}) if there is no space for them
      */
     static List<LogFrame> write(ReplicaContext context, LocalLog log, GroupDecision election) {
         Term term = election.term();
         long start = election.reach().start();
         boolean isLossy = log.bounds().endPosition() < start;
         Term last = log.bounds().lastTerm();
-        if (isLossy && !isOfLastMaster(last, term) && !isRecoveredWhole(last, election)) {
-            leaveOwnTail(context, log, term);
+        if (isLossy
+                && !isFromPreviousMaster(last, term)
+                && !isCompleteAfterRecovery(last, election)) {
+            quarantineUncommittedTail(context, log, term);
         }
         long index = log.lastIndex() + 1;
-        LogFrame first = new LogFrame(index, term, FrameKind.NO_OP, NOTHING);
+        LogFrame first = new LogFrame(index, term, FrameKind.NO_OP, EMPTY_PAYLOAD);
         long timeMs = Math.max(context.environment().clock().wallMs(), log.lastTimeMs());
         List<LogFrame> frames =
                 isLossy
@@ -49,33 +51,39 @@ final class TermStart {
         return frames;
     }
 
-    /** Whether a log has nothing but what the master before had, too. */
-    private static boolean isOfLastMaster(Term last, Term now) {
-        // Numbers restart at a change of strategy; the unclean election adds one generation.
+    /**
+     * Returns whether a log that ends in term {@code last} was written by the master directly
+     * before term {@code now}, and so contains nothing that this previous master lacked.
+     */
+    private static boolean isFromPreviousMaster(Term last, Term now) {
+        // Term numbers restart at a change of strategy, and an unclean election increments the
+        // generation by one.
         return last.number() + 1 == now.number() && now.generation() - last.generation() <= 1;
     }
 
     /**
-     * Whether this is the first election after {@code cluster recover}, and the log reaches the
-     * term of the last known master. Only such an epoch starts with a term but without a frame.
+     * Returns whether this is the first election after {@code cluster recover} and the log reaches
+     * the term of the last known master. Only such a strategy epoch starts with a term but without
+     * a frame.
      */
-    private static boolean isRecoveredWhole(Term last, GroupDecision election) {
-        Era era = election.era();
-        return era.start().index() == 0
-                && !era.start().term().equals(Term.NONE)
-                && last.compareTo(era.start().term()) >= 0
-                && isOfLastMaster(era.since(), election.term());
+    private static boolean isCompleteAfterRecovery(Term last, GroupDecision election) {
+        Era epoch = election.era();
+        return epoch.start().index() == 0
+                && !epoch.start().term().equals(Term.NONE)
+                && last.compareTo(epoch.start().term()) >= 0
+                && isFromPreviousMaster(epoch.since(), election.term());
     }
 
     /**
-     * What is not known to be committed may stand where later masters, who are lost, had something
-     * else that was seen.
+     * Quarantines and truncates the frames that are not known to be committed. A later master,
+     * which has been lost, may have written other records at those positions, and consumers may
+     * have seen them.
      */
-    private static void leaveOwnTail(ReplicaContext context, LocalLog log, Term term) {
+    private static void quarantineUncommittedTail(ReplicaContext context, LocalLog log, Term term) {
         long applied = log.appliedIndex();
         if (log.lastIndex() > applied) {
-            context.ports().quarantine().keep(term, log.behind(applied));
-            log.cut(applied);
+            context.ports().quarantine().keep(term, log.framesAfter(applied));
+            log.truncateAfter(applied);
         }
     }
 }

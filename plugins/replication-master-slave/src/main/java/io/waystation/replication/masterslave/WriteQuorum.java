@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/** The in-sync sets with which a {@code sync} master accepts writes. Immutable. */
+/**
+ * Decides whether an in-sync set has enough replicas and zones for a {@code sync} master to accept
+ * writes. Immutable.
+ */
 record WriteQuorum(GroupOptions options, ZonePolicy zones) {
     /** Applies the options of a decision on top of the node's own. */
     static WriteQuorum of(GroupOptions own, GroupDecision decision) {

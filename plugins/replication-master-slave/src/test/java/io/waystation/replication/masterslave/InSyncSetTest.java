@@ -24,35 +24,36 @@ class InSyncSetTest {
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
 
-    private final List<String> asked = new ArrayList<>();
-    private final InSyncSet set = new InSyncSet(new Asked(), decision(5, Set.of(A, B)));
+    private final List<String> requests = new ArrayList<>();
+    private final InSyncSet set =
+            new InSyncSet(new RecordingMastership(), decision(5, Set.of(A, B)));
 
     @Test
-    void needsBothSetsWhileAChangeIsUnderWay() {
+    void requiresBothSetsWhileChangeIsInFlight() {
         set.propose(Set.of(A, C));
         assertTrue(set.isChanging());
-        assertEquals(Set.of(A, B, C), set.needed());
+        assertEquals(Set.of(A, B, C), set.requiredForCommit());
         assertEquals(Set.of(A, C), set.next());
     }
 
     @Test
-    void asksForTheSameUntilTheControllerHasDecided() {
+    void resendsProposalUntilControllerDecides() {
         set.propose(Set.of(A));
         assertEquals(Set.of(A), set.next());
-        set.ask();
-        assertEquals(List.of("5 [a]", "5 [a]"), asked);
+        set.sendProposal();
+        assertEquals(List.of("5 [a]", "5 [a]"), requests);
         set.confirm(decision(6, Set.of(A)));
-        set.ask();
-        assertEquals(2, asked.size());
+        set.sendProposal();
+        assertEquals(2, requests.size());
         assertFalse(set.isChanging());
-        assertEquals(Set.of(A), set.needed());
+        assertEquals(Set.of(A), set.requiredForCommit());
     }
 
     @Test
-    void goesByWhatWasDecidedNotByWhatWasAsked() {
+    void usesDecidedSetInsteadOfProposedSet() {
         set.propose(Set.of(A));
         set.confirm(decision(6, Set.of(A, B)));
-        assertEquals(Set.of(A, B), set.needed());
+        assertEquals(Set.of(A, B), set.requiredForCommit());
     }
 
     private static GroupDecision decision(long version, Set<NodeId> inSync) {
@@ -65,7 +66,7 @@ class InSyncSetTest {
                 Map.of(A, 1L, B, 2L, C, 3L));
     }
 
-    private final class Asked implements Mastership {
+    private final class RecordingMastership implements Mastership {
         @Override
         public void join(LogEnd end, Consumer<GroupDecision> decisions) {
             throw new AssertionError("joined");
@@ -73,7 +74,7 @@ class InSyncSetTest {
 
         @Override
         public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-            asked.add(expected.version() + " " + inSync);
+            requests.add(expected.version() + " " + inSync);
         }
 
         @Override

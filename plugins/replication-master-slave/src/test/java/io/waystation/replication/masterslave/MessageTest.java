@@ -52,14 +52,14 @@ class MessageTest {
                     new Message.Accept(TERM, SESSION));
 
     @Test
-    void readsWhatItWrites() {
+    void roundTripsEveryMessage() {
         for (Message message : ALL) {
             assertEquals(message, Message.decode(message.encode()));
         }
     }
 
     @Test
-    void keepsTheBytesOfAnOfferAndItsAcceptance() {
+    void offerAndAcceptKeepTheirWireFormat() {
         assertEquals(
                 "0107"
                         + "0001000200000003"
@@ -87,12 +87,12 @@ class MessageTest {
     }
 
     @Test
-    void refusesWhatIsCutOff() {
+    void rejectsTruncatedMessages() {
         for (Message message : ALL) {
-            ByteBuffer whole = message.encode();
-            for (int length = 0; length < whole.limit(); length++) {
-                ByteBuffer cut = whole.slice(0, length);
-                assertThrows(WaystationException.class, () -> Message.decode(cut));
+            ByteBuffer complete = message.encode();
+            for (int length = 0; length < complete.limit(); length++) {
+                ByteBuffer truncated = complete.slice(0, length);
+                assertThrows(WaystationException.class, () -> Message.decode(truncated));
             }
         }
     }
@@ -106,7 +106,7 @@ class MessageTest {
     }
 
     @Test
-    void takesNoHarmFromNoise() {
+    void randomBytesCauseOnlyNonFatalErrors() {
         SplittableRandom random = new SplittableRandom(1);
         byte[] noise = new byte[64];
         for (int i = 0; i < 10_000; i++) {

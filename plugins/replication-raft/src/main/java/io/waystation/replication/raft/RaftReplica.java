@@ -6,7 +6,7 @@ import io.waystation.raft.RaftLogOptions;
 import io.waystation.raft.RaftLogs;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftTimes;
-import io.waystation.replication.raft.Greeting.Kind;
+import io.waystation.replication.raft.JoinMessage.Kind;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -31,97 +31,102 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One life of a replica. The Raft group tells on its threads who leads and what is committed, which
- * is passed on to the broker; a Raft term is a mastership's term. Everything else is for the
- * group's executor.
+ * One incarnation of a {@code raft} replica. Raft reports leadership and commits on its own
+ * threads, and this class forwards them to the broker, using the Raft term as the master's term.
+ * Everything else runs on the group's executor.
  */
 final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica {
-    /** A replica that lacks what was committed as long ago does not follow closely. */
+    /**
+     * The tick interval. A replica counts as in sync if it has everything that was committed one
+     * tick ago.
+     */
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** How long a drained node waits for another to lead. */
-    private static final long STAND_IN_NS = TimeUnit.SECONDS.toNanos(3);
+    /** How long a drained node waits without a leader before it becomes a candidate. */
+    private static final long DRAINED_CANDIDACY_DELAY_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final ReplicaContext context;
     private final RaftLogs logs;
-    private final ReplicaEra era;
-    private final Entrance entrance;
-    private final WantedMembers wanted = new WantedMembers();
-    private final Leadership leadership;
+    private final ReplicaEra strategyEpoch;
+    private final JoinProcedure joinProcedure;
+    private final DesiredMembers desired = new DesiredMembers();
+    private final LeaderTasks leaderTasks;
     private final ZoneGate zones;
 
-    /** Null before it is in the group, and when it is closed. */
+    /** The Raft member, or null before this replica has joined the group and after it is closed. */
     private @Nullable RaftLog log;
 
-    /** Of its member of the group. */
-    private int number;
+    /** This replica's member number in the Raft group. */
+    private int memberNumber;
 
     private @Nullable Scheduled nextTick;
     private long committedAtTick;
     private boolean isClosed;
 
-    /** When there was a leader last. */
-    private long ledNs;
+    /** The last time at which a Raft leader was known. */
+    private long lastLeaderNs;
 
     private Set<NodeId> inSync = Set.of();
     private Set<NodeId> missing = Set.of();
 
-    // Written by the Raft group, one call after another:
+    // Raft's callbacks, which never run concurrently, write the next four fields.
     private volatile long committed;
     private volatile Term term = Term.NONE;
     private volatile boolean isMaster;
     private volatile long withoutMasterNs;
 
-    /** When there was a master last. */
-    private volatile long masteredNs;
+    /** The last time at which this replica or another was known to be the master. */
+    private volatile long lastMasterNs;
 
     RaftReplica(ReplicaContext context, RaftLogs logs) {
         this.context = context;
         this.logs = logs;
-        this.era = ReplicaEra.of(context.log().meta());
-        this.entrance = new Entrance(others());
-        this.ledNs = context.environment().clock().monotonicNs();
-        this.masteredNs = ledNs;
-        this.leadership = new Leadership(context.node(), context.environment().clock(), wanted);
+        this.strategyEpoch = ReplicaEra.of(context.log().meta());
+        this.joinProcedure = new JoinProcedure(others());
+        this.lastLeaderNs = context.environment().clock().monotonicNs();
+        this.lastMasterNs = lastLeaderNs;
+        this.leaderTasks = new LeaderTasks(context.node(), context.environment().clock(), desired);
         this.zones =
                 new ZoneGate(context, index -> log == null ? Set.of() : log.replicatedTo(index));
     }
 
-    /** Nodes that may have a replica, too. */
+    /** Returns the other nodes that may have a replica. */
     private Set<NodeId> others() {
         Set<NodeId> others = new TreeSet<>(context.members());
-        others.addAll(wanted.nodes());
+        others.addAll(desired.nodes());
         others.remove(context.node());
         return others;
     }
 
     @Override
     public void start() {
-        OptionalInt known = logs.memberNumber(context.log(), era.since());
+        OptionalInt known = logs.memberNumber(context.log(), strategyEpoch.since());
         if (known.isPresent()) {
             open(known.getAsInt());
-        } else if (!era.isFirst()) {
-            // The group begins with a log that another strategy has written.
-            open(era.isFounder() ? 0 : anotherNumber());
+        } else if (!strategyEpoch.isFirst()) {
+            // The group starts on a log that another strategy has written.
+            open(strategyEpoch.isFounder() ? 0 : newMemberNumber());
         }
         context.ports().mastership().takeOrders(this);
         tick();
     }
 
-    private int anotherNumber() {
+    private int newMemberNumber() {
         return context.environment().random().nextInt(1, Integer.MAX_VALUE);
     }
 
-    private void open(int asNumber) {
-        number = asNumber;
+    private void open(int assignedNumber) {
+        memberNumber = assignedNumber;
         log =
                 logs.open(
                         new RaftLogOptions(
                                 context.group().value(),
-                                new RaftMember(context.node(), number),
-                                era.isFirst() ? context.members() : era.founders(),
-                                era.since(),
-                                era.committedIndex(),
+                                new RaftMember(context.node(), memberNumber),
+                                strategyEpoch.isFirst()
+                                        ? context.members()
+                                        : strategyEpoch.founders(),
+                                strategyEpoch.since(),
+                                strategyEpoch.committedIndex(),
                                 context.log(),
                                 RaftTimes.DEFAULT),
                         this);
@@ -142,24 +147,24 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         zones.checkWritable();
     }
 
-    /** The Raft group has a channel of its own; this is from replicas that are not in it. */
+    /** Handles a join message. Raft's own messages use a separate channel. */
     @Override
     public void receive(NodeId from, ByteBuffer message) {
-        Greeting greeting = Greeting.decode(message);
-        if (!greeting.era().equals(era.since())) {
+        JoinMessage joinMessage = JoinMessage.decode(message);
+        if (!joinMessage.baseTerm().equals(strategyEpoch.since())) {
             return;
         }
-        if (greeting.kind() == Kind.ASKS) {
-            send(from, logs.hasVoted(context.log()) ? Kind.HAS_BEGUN : Kind.IS_NEW);
-        } else if (greeting.kind() == Kind.IS_MEMBER) {
-            wanted.present(from, greeting.number());
+        if (joinMessage.kind() == Kind.QUERY) {
+            send(from, logs.hasVoted(context.log()) ? Kind.FORMED : Kind.NOT_FORMED);
+        } else if (joinMessage.kind() == Kind.ANNOUNCE_MEMBER) {
+            desired.onAnnouncement(from, joinMessage.number());
         }
-        entrance.hear(from, greeting.kind());
+        joinProcedure.onMessage(from, joinMessage.kind());
     }
 
     private void send(NodeId to, Kind kind) {
-        Greeting greeting = new Greeting(kind, era.since(), number);
-        context.ports().transport().send(to, greeting.encode());
+        JoinMessage joinMessage = new JoinMessage(kind, strategyEpoch.since(), memberNumber);
+        context.ports().transport().send(to, joinMessage.encode());
     }
 
     @Override
@@ -185,46 +190,51 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         nextTick = context.executor().schedule(TICK_NS, this::tick);
         RaftLog open = log;
         if (open == null) {
-            enter();
+            tryJoin();
         } else {
-            look(open);
+            poll(open);
         }
     }
 
-    private void enter() {
+    private void tryJoin() {
         try {
-            switch (entrance.way()) {
-                case WAIT -> others().forEach(node -> send(node, Kind.ASKS));
-                case BEGIN -> open(0);
-                case JOIN -> open(anotherNumber());
+            switch (joinProcedure.nextAction()) {
+                case WAIT -> others().forEach(node -> send(node, Kind.QUERY));
+                case FOUND_GROUP -> open(0);
+                case JOIN -> open(newMemberNumber());
             }
         } catch (WaystationException e) {
             context.listener().onFailure(e);
         }
     }
 
-    /** On a drained node others stand first; it does when none of them has come to lead. */
-    private void standOrWait(RaftLog open) {
+    /**
+     * Updates whether this node may become a candidate. A drained node does so only if no other
+     * node has been elected in time.
+     */
+    private void updateElectability(RaftLog open) {
         long nowNs = context.environment().clock().monotonicNs();
         NodeId leader = open.leader();
         if (leader != null) {
-            ledNs = nowNs;
+            lastLeaderNs = nowNs;
         }
         if (isMaster || (leader != null && !leader.equals(context.node()))) {
-            masteredNs = nowNs;
+            lastMasterNs = nowNs;
         }
-        open.setElectable(!wanted.isDrained(context.node()) || nowNs - ledNs >= STAND_IN_NS);
+        open.setElectable(
+                !desired.isDrained(context.node())
+                        || nowNs - lastLeaderNs >= DRAINED_CANDIDACY_DELAY_NS);
     }
 
-    private void look(RaftLog open) {
-        standOrWait(open);
+    private void poll(RaftLog open) {
+        updateElectability(open);
         Set<NodeId> now = open.replicatedTo(committedAtTick);
         if (!now.isEmpty()) {
-            leadership.act(open, committedAtTick);
+            leaderTasks.reconcile(open, committedAtTick);
         } else {
-            leadership.rest();
+            leaderTasks.reset();
             if (open.leader() == null) {
-                others().forEach(node -> send(node, Kind.IS_MEMBER));
+                others().forEach(node -> send(node, Kind.ANNOUNCE_MEMBER));
             }
         }
         updateAlarms(open);
@@ -238,11 +248,11 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
 
     private void updateAlarms(RaftLog open) {
         Set<NodeId> now = new TreeSet<>(open.missingAtElection());
-        if (!wanted.nodes().isEmpty()) {
-            now.retainAll(wanted.nodes());
+        if (!desired.nodes().isEmpty()) {
+            now.retainAll(desired.nodes());
         }
         if (open.leader() == null) {
-            // Nobody has been elected yet.
+            // Raise no new alarm before a leader has been elected.
             now.retainAll(missing);
         }
         ReplicaAlarms alarms = context.listener().alarms();
@@ -255,25 +265,25 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         missing = now;
     }
 
-    // --- from the controller
+    // The methods below serve the controller.
 
     @Override
     public Set<NodeId> members() {
-        return leadership.members();
+        return leaderTasks.members();
     }
 
     @Override
-    public void want(GroupWish wish) {
-        context.executor().execute(() -> apply(wish));
+    public void want(GroupWish desiredState) {
+        context.executor().execute(() -> apply(desiredState));
     }
 
-    private void apply(GroupWish wish) {
-        wanted.want(wish.members(), wish.drained());
+    private void apply(GroupWish desiredState) {
+        desired.update(desiredState.members(), desiredState.drained());
         if (isClosed) {
             return;
         }
         try {
-            zones.configure(wish.options());
+            zones.configure(desiredState.options());
         } catch (WaystationException e) {
             context.listener().onFailure(e);
         }
@@ -291,12 +301,12 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
                         () -> {
                             RaftLog open = log;
                             if (open != null) {
-                                leadership.handOver(open, to, committedAtTick);
+                                leaderTasks.handOver(open, to, committedAtTick);
                             }
                         });
     }
 
-    // --- from the Raft group
+    // The methods below are Raft's callbacks.
 
     @Override
     public void committed(long index) {
@@ -307,7 +317,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     @Override
     public void leaderStarted(long newTerm) {
         term = new Term(newTerm);
-        withoutMasterNs = context.environment().clock().monotonicNs() - masteredNs;
+        withoutMasterNs = context.environment().clock().monotonicNs() - lastMasterNs;
         isMaster = true;
         zones.leading(true);
         context.listener().onMaster(term);

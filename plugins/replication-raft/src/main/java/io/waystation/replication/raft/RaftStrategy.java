@@ -11,7 +11,10 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Acknowledged is what a majority of the group's members has durable. */
+/**
+ * The {@code raft} strategy, which acknowledges a record once it is durable on a majority of the
+ * group's voters. Thread-safe.
+ */
 @Component(service = ReplicationStrategy.class)
 public final class RaftStrategy implements ReplicationStrategy {
     private final RaftLogs logs;
@@ -32,8 +35,10 @@ public final class RaftStrategy implements ReplicationStrategy {
     }
 
     /**
-     * @throws WaystationException {@code ERROR} when the log may forget what it called durable: a
-     *     majority that has forgotten elects somebody who never had it
+     * Creates a replica.
+     *
+     * @throws WaystationException {@code ERROR} if the log does not fsync, because a majority that
+     *     loses acknowledged records could elect a leader that never had them
      */
     @Override
     public Replica open(ReplicaContext context) {

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the zone policy beside the log, because a Raft group can elect a leader before the
+ * Stores the zone policy in the log's metadata, because a Raft group can elect a leader before the
  * controller is reachable. The format is one line {@code name=value} per option, in UTF-8.
  */
 final class StoredZonePolicy {

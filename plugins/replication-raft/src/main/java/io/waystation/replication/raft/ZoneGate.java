@@ -19,18 +19,21 @@ import java.util.function.LongFunction;
 
 /**
  * Delays a leader's commit notifications, and with them the acknowledgements, until enough zones
- * store the records. A Raft majority alone may be in one zone.
+ * store the records. A Raft majority by itself may be in a single zone.
  *
  * <p>If the zones are disconnected or lag for more than {@code inSyncLagMs}, the gate is bypassed
  * until they catch up. Under {@code refuse}, the sends in flight fail first and new ones are
  * refused.
  *
  * <p>Raft threads call {@link #committed} and {@link #leading}; the rest runs on the group's
- * executor. The Raft group is never queried under the lock, because it calls in with its own locks
- * held.
+ * executor. Raft is never queried under this object's lock, because it calls this class with its
+ * own locks held.
  */
 final class ZoneGate {
-    /** SOFAJRaft does not report a follower's progress beyond the majority, so it is polled. */
+    /**
+     * The interval for polling the followers' progress, which SOFAJRaft does not report beyond the
+     * majority.
+     */
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final ReplicaContext context;
@@ -43,7 +46,10 @@ final class ZoneGate {
 
     private long releasedIndex;
 
-    /** Counts the changes of leadership, to discard what was observed under an earlier one. */
+    /**
+     * Counts the changes of leadership, so that observations from an earlier leadership are
+     * discarded.
+     */
     private long epoch;
 
     private boolean isLeading;
@@ -53,6 +59,8 @@ final class ZoneGate {
     private record Commit(long index, long timeNs, long epoch) {}
 
     /**
+     * Creates a gate with the stored zone policy.
+     *
      * @param holders returns the connected voters that store the log up to an index
      */
     ZoneGate(ReplicaContext context, LongFunction<Set<NodeId>> holders) {
@@ -85,13 +93,17 @@ final class ZoneGate {
     }
 
     /**
-     * @throws WaystationException ({@code RETRY}) if too few zones are in sync for writes
+     * Checks that enough zones are in sync to accept a write.
+     *
+     * @throws WaystationException ({@code RETRY}) if there are too few and the policy refuses
+     *     writes
      */
     void checkWritable() {
         if (policy.minZones() == 1 || policy.belowMinZones() == BelowMinimum.DEGRADE) {
             return;
         }
-        // Covers repeated sends too: a previous leader's records were released without a check.
+        // This check also protects retried sends, because a previous leader's records were released
+        // without a zone check.
         Commit released = released();
         boolean isMet = policy.isMetBy(holders.apply(released.index()));
         update(released, isMet);
@@ -125,7 +137,10 @@ final class ZoneGate {
         }
     }
 
-    /** Call before the broker learns that it leads, and after it learns that it no longer does. */
+    /**
+     * Records a change of leadership. Must be called before the broker is notified that it leads,
+     * and after it is notified that it no longer does.
+     */
     synchronized void leading(boolean leads) {
         epoch++;
         isLeading = leads;
@@ -152,7 +167,7 @@ final class ZoneGate {
     }
 
     private synchronized Commit released() {
-        // Every member "holds" index 0, even a disconnected one.
+        // Use at least index 1, because even a disconnected member counts as having index 0.
         return new Commit(Math.max(1, releasedIndex), nowNs(), epoch);
     }
 

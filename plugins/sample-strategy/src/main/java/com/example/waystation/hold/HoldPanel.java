@@ -16,12 +16,18 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Shows in the console whether there is a hold, since when, and the reason that its file gives. */
+/**
+ * A console panel that shows whether a hold is active, since when, and the reason from the hold
+ * file.
+ */
 @Component
 public final class HoldPanel implements ConsolePanel {
     private final Path hold;
 
-    /** For the container, which makes one when the panel is looked at. */
+    /**
+     * Creates the panel. The OSGi container calls this constructor when the panel is first
+     * displayed.
+     */
     @Activate
     public HoldPanel(BundleContext context) {
         hold = HoldStrategy.holdBeside(context);

@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The only replica of its group: its log is whole from the start, and committed is what is forced.
- * All methods run on the group's executor; the log calls back on a thread of its own, which touches
- * nothing here but final fields.
+ * The only replica of its group. Its log is therefore always complete, and a frame is committed as
+ * soon as it is fsynced. All methods run on the group's executor. The log's callbacks run on its
+ * own thread, and access only final fields of this class.
  */
 final class HoldReplica implements Replica {
-    private static final long TRY_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicaContext context;
     private final Path hold;
@@ -35,7 +35,10 @@ final class HoldReplica implements Replica {
         this.hold = hold;
     }
 
-    /** Master of a term that is higher than any in the log, so than any that was ever told. */
+    /**
+     * Becomes the master in a term that is higher than any in the log, and therefore higher than
+     * any that was ever announced.
+     */
     @Override
     public void start() {
         term = context.log().bounds().lastTerm().next();
@@ -46,7 +49,7 @@ final class HoldReplica implements Replica {
     public void propose(Term inTerm, BatchRecord record) {
         Check.that(inTerm.equals(term), "proposed in term %s, not %s", inTerm, term);
         if (Files.exists(hold)) {
-            // Nothing was appended: clients are told to try again.
+            // Nothing was appended, so clients can safely retry.
             throw new WaystationException(
                     Category.RETRY,
                     "maintenance hold: writes are rejected while " + hold + " exists");
@@ -65,34 +68,37 @@ final class HoldReplica implements Replica {
         isClosed = true;
     }
 
-    /** The term's first frame commits the log before it, too; then this replica may rule. */
+    /**
+     * Appends the term's first frame, whose commit also commits the earlier log, and then announces
+     * this replica as the master.
+     */
     private void beginTerm() {
         if (isClosed) {
             return;
         }
-        Term begun = term;
+        Term newTerm = term;
         try {
             append(
                     FrameKind.NO_OP,
                     ByteBuffer.allocate(0),
-                    () -> context.listener().onMaster(begun));
+                    () -> context.listener().onMaster(newTerm));
         } catch (WaystationException e) {
             if (e.category() != Category.RETRY) {
                 throw e;
             }
-            // The disk is full: the group can be read meanwhile.
-            context.executor().schedule(TRY_AGAIN_NS, this::beginTerm);
+            // The disk is full. The group stays readable until the retry succeeds.
+            context.executor().schedule(RETRY_INTERVAL_NS, this::beginTerm);
         }
     }
 
-    private void append(FrameKind kind, ByteBuffer payload, Runnable whenCommitted) {
+    private void append(FrameKind kind, ByteBuffer payload, Runnable onCommitted) {
         long index = context.log().bounds().lastIndex() + 1;
         context.log()
                 .append(
                         List.of(new LogFrame(index, term, kind, payload)),
                         () -> {
                             context.listener().onCommitted(index);
-                            whenCommitted.run();
+                            onCommitted.run();
                         });
     }
 }

@@ -13,28 +13,32 @@ import java.net.URI;
 import java.nio.file.Path;
 
 /**
- * A group of one with a switch: while a file named {@code hold} lies in the folder of this plugin's
- * jar, whoever writes gets a retryable error, and reading goes on. What is acknowledged survives a
- * power cut.
+ * A single-replica strategy with a maintenance switch. While a file named {@code hold} exists in
+ * the directory of this plugin's jar, writes fail with a retryable error and reads continue.
+ * Acknowledged messages survive a power failure. Thread-safe.
  */
 @Component
 public final class HoldStrategy implements ReplicationStrategy {
     private final Path hold;
 
-    /** For the container, which makes one as soon as the jar is there. */
+    /**
+     * Creates the strategy. The OSGi container calls this constructor when the plugin is installed.
+     */
     @Activate
     public HoldStrategy(BundleContext context) {
         this(holdBeside(context));
     }
 
     /**
-     * @param hold the file that keeps from writing, while it is there
+     * Creates a strategy with a custom hold file.
+     *
+     * @param hold the file whose existence blocks writes
      */
     public HoldStrategy(Path hold) {
         this.hold = hold;
     }
 
-    /** In the folder of this plugin's jar. */
+    /** Returns the path of the hold file, which is in the directory of this plugin's jar. */
     static Path holdBeside(BundleContext context) {
         return Path.of(URI.create(context.getBundle().getLocation())).resolveSibling("hold");
     }

@@ -1,6 +1,6 @@
 /**
- * Replication strategy {@code hold}: a group of one that takes no writes while a file named {@code
- * hold} lies beside the plugin's jar. The sample of a third party's strategy: it knows nothing of
- * the appliance but its SPI.
+ * The sample replication strategy {@code hold}: a single replica that rejects writes while a file
+ * named {@code hold} exists beside the plugin's jar. It is a template for third-party strategies
+ * and depends only on Waystation's SPI.
  */
 package com.example.waystation.hold;

@@ -4,29 +4,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this node's name server from giving out routes once neither the witness nor the other site
- * has responded for a lease. By then the other site may have taken over. For one thread.
+ * Stops this node's name server from serving routes once neither the witness nor the other site has
+ * responded for one lease period, because the other site may then have taken over. Not thread-safe.
  */
-final class IsolationWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
+final class IsolationMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(IsolationMonitor.class);
 
     private final LinkOptions options;
     private final Topology topology;
     private final LinkHost host;
     private boolean isIsolated;
 
-    IsolationWatch(LinkOptions options, Topology topology, LinkHost host) {
+    IsolationMonitor(LinkOptions options, Topology topology, LinkHost host) {
         this.options = options;
         this.topology = topology;
         this.host = host;
     }
 
     void step() {
-        long silenceNs =
+        long unreachableNs =
                 Math.min(
-                        topology.silenceNs(options.peerSite()),
-                        topology.silenceNs(LinkOptions.WITNESS));
-        set(options.witness() != null && silenceNs > options.limits().leaseNs());
+                        topology.unreachableNs(options.peerSite()),
+                        topology.unreachableNs(LinkOptions.WITNESS));
+        set(options.witness() != null && unreachableNs > options.limits().leaseNs());
     }
 
     void set(boolean isolated) {

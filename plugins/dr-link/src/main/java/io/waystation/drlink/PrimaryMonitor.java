@@ -13,14 +13,17 @@ import io.waystation.spi.site.SiteStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On a primary: holds retention, renews the lease, and applies the recovery-point limit. For one
- * thread.
+ * Performs the periodic work of a primary: retains the log that the mirror still needs, renews the
+ * site lease, and enforces the recovery-point limit. Not thread-safe, except where noted.
  */
-final class PrimaryWatch {
+final class PrimaryMonitor {
     private static final int RENEWALS_PER_LEASE = 20;
     private static final int LEASES_BEFORE_ALARM = 3;
 
-    /** Alarms are raised again while their cause lasts; consoles poll every ten seconds. */
+    /**
+     * The duration of an alarm, which is raised again while its cause lasts. It exceeds the
+     * consoles' poll interval of ten seconds.
+     */
     private static final long ALARM_MS = 15_000;
 
     private final LinkContext context;
@@ -31,7 +34,7 @@ final class PrimaryWatch {
     private volatile long lagMs = -1;
     private volatile SiteAuthority.Permit granted = new SiteAuthority.Permit(-1, 0, 0);
 
-    PrimaryWatch(LinkContext context) {
+    PrimaryMonitor(LinkContext context) {
         this.context = context;
         this.limits = context.options().limits();
         long leaseNs = limits.leaseNs();
@@ -42,7 +45,10 @@ final class PrimaryWatch {
                         .orElse(null);
     }
 
-    /** Returns the age of the oldest record that the mirror lacks, or -1. Thread-safe. */
+    /**
+     * Returns the age of the oldest record that the mirror lacks, or -1 if it is unknown.
+     * Thread-safe.
+     */
     long lagMs() {
         return lagMs;
     }
@@ -77,7 +83,8 @@ final class PrimaryWatch {
             healthyNs = nowNs;
             return;
         }
-        // The link is not shown as mirroring before the first measurement.
+        // Measure immediately, because the link is not shown as mirroring before the first
+        // measurement.
         if (lagMs < 0 && mirrored != null && own.role() == SiteRole.PRIMARY) {
             lagMs = oldestUnmirroredMs(mirrored);
         }
@@ -105,8 +112,9 @@ final class PrimaryWatch {
     }
 
     /**
-     * A master with a stalled disk lets its lease expire if a healthy mirror can take over without
-     * loss. A new master within this site renews the lease before that.
+     * Returns whether to let the site lease expire, because this master's disk has stalled and a
+     * healthy mirror can take over without loss. If this site elects a new master first, that
+     * master renews the lease in time.
      */
     private boolean shouldStepDown(SiteStatus own) {
         return context.isDiskStalled().getAsBoolean()
@@ -124,9 +132,10 @@ final class PrimaryWatch {
     }
 
     /**
-     * Unless writes are to be refused, the limit moves on before they reach it. Voters remember the
-     * highest limit, so it stays only half of the allowed lag ahead: otherwise a mirror that has
-     * just returned could not take over, however small its lag.
+     * Returns the log size up to which the primary may write. Unless the lag action refuses writes,
+     * the limit advances before writes reach it. Voters keep the highest limit, so it stays only
+     * half of the allowed lag ahead; otherwise a mirror that has just returned could not take over,
+     * however small its lag.
      */
     private long bytesLimit(LogPoint own, @Nullable LogPoint mirrored) {
         long ahead = own.bytes() + (limits.lagBytesMax() + limits.throttledBytes()) / 2;
@@ -148,8 +157,8 @@ final class PrimaryWatch {
     }
 
     /**
-     * A slave requests no lease of its own: that would prevent the failover of a site without a
-     * master.
+     * Permits reads on a slave for as long as its master's site lease lasts. A slave requests no
+     * lease itself, because that would prevent the failover of a site without a master.
      */
     private void shareLease(SiteStatus own) {
         context.topology().replicas(context.options().site(), context.name()).stream()
@@ -178,7 +187,10 @@ final class PrimaryWatch {
         return oldestUnmirroredMs(mirrored);
     }
 
-    /** Returns -1 unless the mirror's log is a prefix of this one. */
+    /**
+     * Returns the age of the oldest record that the mirror lacks, or -1 if the mirror's log is not
+     * a prefix of this one.
+     */
     private long oldestUnmirroredMs(LogPoint mirrored) {
         LogSource.Read next = context.group().source().read(mirrored, 1, 0);
         if (next.match() != LogSource.Match.PREFIX) {

@@ -10,12 +10,12 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.Objects;
 
 /**
- * The latest report on one replica.
+ * The latest report about one replica.
  *
  * @param isReachable whether the node responded to the latest poll
  * @param requestedNs when the report was requested, on the monotonic clock
  */
-record Sighting(
+record ReplicaView(
         RemoteNode remote,
         NodeReport node,
         GroupReport group,
@@ -39,7 +39,10 @@ record Sighting(
         return isOpen() && status().obstacle().isEmpty();
     }
 
-    /** Returns whether the replica follows in this epoch, so that its lag can be computed. */
+    /**
+     * Returns whether the replica is a mirror in the given epoch and has not diverged, so that its
+     * lag can be computed.
+     */
     boolean hasPrefixOf(SiteEpoch epoch) {
         return mirrors(epoch) && !group.problem().startsWith(MirrorFetcher.DIVERGED);
     }

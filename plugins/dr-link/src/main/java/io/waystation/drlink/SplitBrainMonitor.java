@@ -6,28 +6,29 @@ import io.waystation.spi.site.SiteStatus;
 
 /**
  * Raises an alarm on the masters of both sites while each has a log that it wrote as the primary.
- * Unlike {@code DR_LINK}, it fails the cluster check. For one thread.
+ * Unlike {@code DR_LINK}, this alarm fails the cluster check. Not thread-safe.
  */
-final class SplitBrainWatch {
+final class SplitBrainMonitor {
     private static final String KIND = "DR_SPLIT_BRAIN";
     private static final long ALARM_MS = 15_000;
 
     private final LinkContext context;
     private long agreedNs = System.nanoTime();
 
-    SplitBrainWatch(LinkContext context) {
+    SplitBrainMonitor(LinkContext context) {
         this.context = context;
     }
 
     void step(SiteStatus own) {
         long nowNs = System.nanoTime();
         LinkOptions options = context.options();
-        SiteStatus peer = context.peer().map(Sighting::status).orElse(null);
+        SiteStatus peer = context.peer().map(ReplicaView::status).orElse(null);
         if (!own.isMaster() || peer == null || !conflict(own, peer)) {
             agreedNs = nowNs;
             context.group().alarms().clear(KIND, options.peerSite());
         } else if (!isSameLog(own, peer) || nowNs - agreedNs > options.limits().leaseNs()) {
-            // Within one log, the former primary first gets time to learn of the failover.
+            // If both sites share one log, the former primary gets one lease period to detect the
+            // failover.
             String message =
                     "Both sites have accepted writes. "
                             + new LinkStates(options, context.topology())
@@ -39,7 +40,10 @@ final class SplitBrainWatch {
         }
     }
 
-    /** A fenced site recovers by itself, unless its log is unrelated to the other site's. */
+    /**
+     * Returns whether the two sites conflict. A fenced site recovers automatically, unless its log
+     * is unrelated to the other site's.
+     */
     private static boolean conflict(SiteStatus own, SiteStatus peer) {
         return isSameLog(own, peer)
                 ? isWriter(own) && isWriter(peer)

@@ -4,8 +4,8 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
-/** Raises an alarm on a master while no reachable site accepts writes. For one thread. */
-final class AvailabilityWatch {
+/** Raises an alarm on a master while no reachable site accepts writes. Not thread-safe. */
+final class AvailabilityMonitor {
     private static final String KIND = "DR_NO_PRIMARY";
     private static final int LEASES_BEFORE_ALARM = 3;
     private static final long ALARM_MS = 15_000;
@@ -13,7 +13,7 @@ final class AvailabilityWatch {
     private final LinkContext context;
     private long availableNs = System.nanoTime();
 
-    AvailabilityWatch(LinkContext context) {
+    AvailabilityMonitor(LinkContext context) {
         this.context = context;
     }
 
@@ -22,7 +22,7 @@ final class AvailabilityWatch {
         LinkOptions options = context.options();
         if (!own.isMaster()
                 || own.obstacle().isEmpty()
-                || context.peer().filter(Sighting::isWritable).isPresent()) {
+                || context.peer().filter(ReplicaView::isWritable).isPresent()) {
             availableNs = nowNs;
             context.group().alarms().clear(KIND, options.site());
         } else if (nowNs - availableNs > LEASES_BEFORE_ALARM * options.limits().leaseNs()) {
@@ -35,7 +35,7 @@ final class AvailabilityWatch {
 
     private String explain(SiteStatus own) {
         LinkOptions options = context.options();
-        Sighting peer = context.peer().orElse(null);
+        ReplicaView peer = context.peer().orElse(null);
         if (peer != null && peer.isPrimary()) {
             return "at site %s, %s. Run 'waystation cluster check' there"
                     .formatted(options.peerSite(), peer.status().obstacle());

@@ -1,0 +1,90 @@
+package io.waystation.replication.masterslave;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Tracks a master's acknowledgement mode and the records that {@code async} acknowledges before
+ * their commit. The mode can change while records are in flight, in which case the stricter of the
+ * two modes applies to them. Confined to the group's executor.
+ */
+final class AckTracker {
+    /** The proposed records that may be acknowledged before they are committed. */
+    private final Deque<Proposed> pending = new ArrayDeque<>();
+
+    private Promise mode;
+    private Promise nextMode;
+
+    /** The last index that was written before the latest mode change. */
+    private long barrierIndex;
+
+    private record Proposed(long index, long endPosition) {}
+
+    AckTracker(Promise mode) {
+        this.mode = mode;
+        this.nextMode = mode;
+    }
+
+    /** Returns the acknowledgement mode that is in effect. */
+    Promise mode() {
+        return mode;
+    }
+
+    /**
+     * Changes the acknowledgement mode. A change to {@code sync} takes effect immediately, and a
+     * change to {@code async} once the current log is committed.
+     *
+     * @param lastIndex the last index of the log
+     */
+    void changeMode(Promise requested, long lastIndex) {
+        if (requested == nextMode) {
+            return;
+        }
+        nextMode = requested;
+        barrierIndex = lastIndex;
+        if (requested == Promise.ALL_IN_SYNC) {
+            mode = requested;
+            pending.clear();
+        }
+    }
+
+    void proposed(long index, long endPosition) {
+        if (nextMode == Promise.MASTER_ONLY) {
+            pending.addLast(new Proposed(index, endPosition));
+        }
+    }
+
+    void committed(long index) {
+        if (index >= barrierIndex) {
+            mode = nextMode;
+        }
+    }
+
+    /**
+     * Returns whether any record can be acknowledged now that the master's log is durable up to the
+     * index.
+     */
+    boolean hasDue(long durableIndex) {
+        return mode == Promise.MASTER_ONLY
+                && !pending.isEmpty()
+                && pending.getFirst().index() <= durableIndex;
+    }
+
+    /**
+     * Removes the records that {@linkplain #hasDue can be acknowledged}.
+     *
+     * @return the end position of the last such record
+     */
+    long takeDue(long durableIndex) {
+        long position = 0;
+        while (!pending.isEmpty() && pending.getFirst().index() <= durableIndex) {
+            position = pending.removeFirst().endPosition();
+        }
+        return position;
+    }
+
+    /** Discards the pending acknowledgements, because their producers are sent an error instead. */
+    void clear() {
+        pending.clear();
+    }
+}

@@ -1,0 +1,51 @@
+package io.waystation.replication.raft;
+
+import io.waystation.spi.NodeId;
+
+import java.util.Collection;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides how a replica without Raft state on its disk enters its group. If all other replicas are
+ * also new, they found the group together. If any other has already voted, this replica may have
+ * lost its disk, and with it its votes and acknowledgements. Its old identity must then never count
+ * again, so it joins as a new member.
+ */
+final class JoinProcedure {
+    private final Set<NodeId> awaited;
+    private boolean isGroupFormed;
+
+    /** The next action of the replica. */
+    enum Action {
+        WAIT,
+        FOUND_GROUP,
+        JOIN
+    }
+
+    /**
+     * Starts the procedure.
+     *
+     * @param others the other nodes that are expected to have a replica
+     */
+    JoinProcedure(Collection<NodeId> others) {
+        awaited = new TreeSet<>(others);
+    }
+
+    void onMessage(NodeId from, JoinMessage.Kind kind) {
+        switch (kind) {
+            case QUERY, NOT_FORMED -> awaited.remove(from);
+            case FORMED -> isGroupFormed = true;
+            case ANNOUNCE_MEMBER -> {
+                // The sender may be a founder that has just started, so this proves nothing.
+            }
+        }
+    }
+
+    Action nextAction() {
+        if (isGroupFormed) {
+            return Action.JOIN;
+        }
+        return awaited.isEmpty() ? Action.FOUND_GROUP : Action.WAIT;
+    }
+}
