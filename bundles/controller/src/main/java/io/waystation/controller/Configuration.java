@@ -102,7 +102,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     /**
      * Returns a group's options by name. They include {@link #DRAINED} while any node is drained.
      */
-    public Map<String, String> ofGroup(GroupName group) {
+    public Map<String, String> groupOptions(GroupName group) {
         String prefix = GROUP + group + ".";
         Map<String, String> options = new TreeMap<>();
         values.forEach(
@@ -190,7 +190,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     }
 
     Result apply(ReplaceConfiguration command) {
-        if (!history.isEmpty() && history.getLast().requestId() == command.request()) {
+        if (!history.isEmpty() && history.getLast().requestId() == command.requestId()) {
             return new Result(Verdict.ALREADY_APPLIED, this);
         }
         if (command.expectedRevision() != revision()) {
@@ -204,7 +204,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
         all.add(
                 new Revision(
                         revision() + 1,
-                        command.request(),
+                        command.requestId(),
                         command.author(),
                         command.timeMs(),
                         command.rollsBackTo(),

@@ -21,18 +21,18 @@ public interface ConfigurationDocument {
     /** The result of a change. */
     sealed interface Outcome {
         /** Returns the current document. */
-        Configuration now();
+        Configuration current();
 
         /**
          * The document has the requested values. No revision was created if it already had them.
          */
-        record Done(Configuration now) implements Outcome {}
+        record Applied(Configuration current) implements Outcome {}
 
         /**
          * The change was rejected because of a concurrent change. {@link Configuration#since}
          * returns the revisions that the caller has missed.
          */
-        record Overtaken(Configuration now) implements Outcome {}
+        record Conflict(Configuration current) implements Outcome {}
     }
 
     /** Returns the document and its history, as read from the controller leader. */

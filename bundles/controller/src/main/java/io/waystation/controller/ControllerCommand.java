@@ -9,5 +9,5 @@ public sealed interface ControllerCommand
                 ReplaceConfiguration,
                 ChangeKeyValues,
                 ChangeVoters,
-                NoteElection,
+                RecordElection,
                 ChangeTopology {}

@@ -86,12 +86,12 @@ public record ControllerState(
                 yield new Outcome(result.verdict(), with(result.keyValues()));
             }
             case ChangeVoters change -> apply(change);
-            case NoteElection note -> apply(note);
+            case RecordElection note -> apply(note);
             case ChangeTopology change -> TopologyRules.apply(this, change);
         };
     }
 
-    private Outcome apply(NoteElection note) {
+    private Outcome apply(RecordElection note) {
         if (!groups.containsKey(note.group())) {
             return new Outcome(Verdict.GROUP_UNKNOWN, this);
         }
@@ -134,7 +134,7 @@ public record ControllerState(
      * {@code zone.NODE}.
      */
     private Map<String, String> optionsOf(GroupName group) {
-        Map<String, String> options = new TreeMap<>(configuration.ofGroup(group));
+        Map<String, String> options = new TreeMap<>(configuration.groupOptions(group));
         if (options.containsKey("minZones")) {
             topology.nodes().forEach((id, node) -> options.put("zone." + id, node.zone()));
         }

@@ -9,16 +9,16 @@ import java.util.List;
  *
  * @param leader the controller leader, which supplied the snapshot
  * @param replicas the replicas that the leader can currently reach
- * @param lastWords the last report of each replica that any of the responding voters knows
+ * @param lastReports the last report of each replica that any of the responding voters knows
  */
 public record ControllerView(
         NodeId leader,
         ControllerState state,
         List<ReplicaView> replicas,
-        List<LastReplicaReport> lastWords) {
+        List<LastReplicaReport> lastReports) {
 
     public ControllerView {
         replicas = List.copyOf(replicas);
-        lastWords = List.copyOf(lastWords);
+        lastReports = List.copyOf(lastReports);
     }
 }

@@ -28,10 +28,10 @@ final class DecommissionRules {
             NodeId replacement = start.replacements().get(group.group());
             if (replacement != null) {
                 draft.checkBroker(replacement);
-                put(draft, membersKey(group), plus(group.wanted(), replacement));
+                put(draft, membersKey(group), plus(group.desiredMembers(), replacement));
             } else {
                 Check.input(
-                        !remainingNodes(draft, group.wanted()).isEmpty(),
+                        !remainingNodes(draft, group.desiredMembers()).isEmpty(),
                         "Node %s has the only replica of broker group %s",
                         node,
                         group.group());
@@ -61,10 +61,10 @@ final class DecommissionRules {
         for (GroupRecord group : state.groups().values()) {
             // A self-electing group reports a member only after it has caught up.
             Predicate<NodeId> isReady =
-                    group.isSelfElected() ? group.members()::contains : group::hasAll;
-            shrink(draft, membersKey(group), group.wanted(), isReady);
+                    group.isSelfElected() ? group.members()::contains : group::hasAllCommitted;
+            shrink(draft, membersKey(group), group.desiredMembers(), isReady);
             inUse.addAll(group.members());
-            inUse.addAll(group.wanted());
+            inUse.addAll(group.desiredMembers());
         }
         shrink(draft, Configuration.VOTERS, desiredVoters(state), state.voters().nodes()::contains);
         for (NodeId node : state.topology().leavingNodes()) {

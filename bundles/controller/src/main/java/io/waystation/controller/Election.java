@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param master the elected node; null if no report has named it yet
  * @param votes the votes of the controller's voters; votes within a self-electing group are not
  *     recorded
- * @param cutOff the number of messages that each replica truncated to follow the new master
+ * @param truncated the number of messages that each replica truncated to follow the new master
  */
 public record Election(
         Term term,
@@ -24,7 +24,7 @@ public record Election(
         Cause cause,
         Times times,
         Votes votes,
-        Map<NodeId, Long> cutOff) {
+        Map<NodeId, Long> truncated) {
 
     /**
      * The reason for a change of master. Later constants are more specific and take precedence when
@@ -86,14 +86,14 @@ public record Election(
     /**
      * The number of voters that agreed to end the previous mastership.
      *
-     * @param of the total number of voters; 0 if no agreement was needed
+     * @param total the total number of voters; 0 if no agreement was needed
      */
-    public record Votes(int agreed, int of) {
+    public record Votes(int agreed, int total) {
         public static final Votes NONE = new Votes(0, 0);
     }
 
     public Election {
-        cutOff = Collections.unmodifiableMap(new TreeMap<>(cutOff));
+        truncated = Collections.unmodifiableMap(new TreeMap<>(truncated));
     }
 
     /**
@@ -118,7 +118,7 @@ public record Election(
             return before.masterPenalty(handOver.master()) > 0 ? Cause.DRAINED : Cause.HANDED_OVER;
         }
         if (before.isBeforeFirstElection()) {
-            return after.era().isFirst() ? Cause.FIRST : Cause.STRATEGY;
+            return after.strategyEpoch().isFirst() ? Cause.FIRST : Cause.STRATEGY;
         }
         return after.term().generation() > before.term().generation()
                 ? Cause.LOST_MESSAGES
@@ -141,7 +141,7 @@ public record Election(
     }
 
     /** Creates a report that a replica truncated messages from its log. */
-    public static Election cutOff(Term term, NodeId replica, long messages) {
+    public static Election truncated(Term term, NodeId replica, long messages) {
         return new Election(
                 term, null, Cause.UNKNOWN, Times.UNKNOWN, Votes.NONE, Map.of(replica, messages));
     }
@@ -151,8 +151,8 @@ public record Election(
      * specific cause wins.
      */
     Election merge(Election reported) {
-        Map<NodeId, Long> all = new TreeMap<>(reported.cutOff);
-        all.putAll(cutOff);
+        Map<NodeId, Long> all = new TreeMap<>(reported.truncated);
+        all.putAll(truncated);
         return new Election(
                 term,
                 master == null ? reported.master : master,

@@ -74,7 +74,10 @@ public sealed interface GroupCommand extends ControllerCommand {
     record PermitUnclean(GroupName group, long expectedVersion, NodeId candidate)
             implements GroupCommand {}
 
-    /** Raises the reserved position limit up to which the master may write; see {@link Reaches}. */
+    /**
+     * Raises the reserved position limit up to which the master may write; see {@link
+     * PositionLimits}.
+     */
     record ExtendPositionLimit(GroupName group, long limit) implements GroupCommand {}
 
     /**

@@ -36,11 +36,11 @@ public final class GroupOptionRules {
                             + " the zones %s. Add a replica in another zone, or lower minZones.",
                     group.group(),
                     policy.minZones(),
-                    group.wanted(),
-                    policy.zonesOf(group.wanted()));
+                    group.desiredMembers(),
+                    policy.zonesOf(group.desiredMembers()));
             Optional<FloatingAddress> address = FloatingAddress.of(group.options());
             if (!address.equals(FloatingAddress.of(before.options()))
-                    || !before.wanted().containsAll(group.wanted())) {
+                    || !before.desiredMembers().containsAll(group.desiredMembers())) {
                 address.ifPresent(floating -> checkFloating(next, group, floating.host()));
             }
         }
@@ -63,7 +63,7 @@ public final class GroupOptionRules {
                 "%s is the address of a node; a floating address must be unused",
                 host);
         List<Integer> ports =
-                group.wanted().stream()
+                group.desiredMembers().stream()
                         .map(node -> state.topology().port(node, group.group()))
                         .distinct()
                         .toList();
@@ -75,6 +75,6 @@ public final class GroupOptionRules {
     }
 
     private static boolean lacksZones(GroupRecord group) {
-        return ZonePolicy.of(group.options()).refuses(group.wanted());
+        return ZonePolicy.of(group.options()).refuses(group.desiredMembers());
     }
 }

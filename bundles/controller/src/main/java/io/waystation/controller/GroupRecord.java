@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  * @param uncleanCandidate the replica that an operator has permitted to win one unclean election,
  *     or null
  * @param options the group's options from the configuration document, by name
- * @param era the current strategy epoch
- * @param reach the log positions reserved for the master
+ * @param strategyEpoch the current strategy epoch
+ * @param reservedPositions the log positions reserved for the master
  */
 public record GroupRecord(
         GroupName group,
@@ -49,8 +49,8 @@ public record GroupRecord(
         Map<NodeId, Registration> registrations,
         @Nullable NodeId uncleanCandidate,
         Map<String, String> options,
-        Era era,
-        Reach reach) {
+        Era strategyEpoch,
+        Reach reservedPositions) {
 
     /** The degree to which the in-sync set can be trusted. */
     public enum Phase {
@@ -101,23 +101,31 @@ public record GroupRecord(
             numbers.put(member, registration == null ? 0L : registration.number());
         }
         return new GroupDecision(
-                group, version, term, master, inSync, numbers, options, era, reach);
+                group,
+                version,
+                term,
+                master,
+                inSync,
+                numbers,
+                options,
+                strategyEpoch,
+                reservedPositions);
     }
 
     /** Returns the desired state that is sent to the replicas of a self-electing group. */
     public GroupWish desiredState() {
         return new GroupWish(
-                wanted(),
+                desiredMembers(),
                 Set.copyOf(Configuration.nodes(options, Configuration.DRAINED)),
                 options,
-                era);
+                strategyEpoch);
     }
 
     /**
      * Returns the members that the configuration document sets, or else the current members. Node
      * settings only seed a group, because nodes that join later have different settings.
      */
-    public List<NodeId> wanted() {
+    public List<NodeId> desiredMembers() {
         List<NodeId> configured = Configuration.nodes(options, Configuration.MEMBERS);
         return configured.isEmpty() ? members : configured;
     }
@@ -127,7 +135,7 @@ public record GroupRecord(
      * record this, so it is inferred: self-electing replicas never register.
      */
     public boolean isSelfElected() {
-        return era.isFirst() ? registrations.isEmpty() : era.isSelfElected();
+        return strategyEpoch.isFirst() ? registrations.isEmpty() : strategyEpoch.isSelfElected();
     }
 
     /**
@@ -135,7 +143,7 @@ public record GroupRecord(
      * exists.
      */
     public boolean isBeforeFirstElection() {
-        return term.equals(era.since());
+        return term.equals(strategyEpoch.since());
     }
 
     /** Returns whether the given incarnation is the one that the replica registered last. */
@@ -145,8 +153,9 @@ public record GroupRecord(
     }
 
     /**
-     * Returns whether a replica may become master: it {@linkplain #hasAll has all committed
-     * entries}, and no other such replica has a lower {@linkplain #masterPenalty penalty}.
+     * Returns whether a replica may become master: it {@linkplain #hasAllCommitted has all
+     * committed entries}, and no other such replica has a lower {@linkplain #masterPenalty
+     * penalty}.
      */
     public boolean isElectable(NodeId node) {
         return isElectable(node, inSync);
@@ -156,11 +165,11 @@ public record GroupRecord(
      * Returns whether a replica may become master if only the reachable replicas compete with it.
      */
     boolean isElectable(NodeId node, Set<NodeId> reachable) {
-        return hasAll(node)
+        return hasAllCommitted(node)
                 && reachable.stream()
                         .noneMatch(
                                 other ->
-                                        hasAll(other)
+                                        hasAllCommitted(other)
                                                 && masterPenalty(other) < masterPenalty(node));
     }
 
@@ -175,7 +184,7 @@ public record GroupRecord(
     }
 
     /** Returns whether a replica is known to have every committed entry. */
-    public boolean hasAll(NodeId node) {
+    public boolean hasAllCommitted(NodeId node) {
         Registration registration = registrations.get(node);
         return phase == Phase.SETTLED
                 && inSync.contains(node)
@@ -187,7 +196,7 @@ public record GroupRecord(
      * Returns whether every replica that is in the in-sync set, or left it after possible data
      * loss, has registered with its original data directory.
      */
-    public boolean isAllBack() {
+    public boolean haveAllReturned() {
         return Stream.concat(inSync.stream(), leftInDoubt.stream())
                 .allMatch(
                         node -> {
@@ -253,7 +262,7 @@ public record GroupRecord(
         Draft next = new Draft(version);
         next.master = newMaster;
         next.term = newTerm;
-        next.reach = newReservation;
+        next.reservedPositions = newReservation;
         return next.record();
     }
 
@@ -282,12 +291,13 @@ public record GroupRecord(
      */
     GroupRecord withStrategyEpoch(Era newEpoch, Set<NodeId> holders) {
         Draft next = new Draft(version + 1);
-        next.era = newEpoch;
+        next.strategyEpoch = newEpoch;
         next.term = newEpoch.since();
         next.master = null;
         next.settle(holders);
         next.registrations = Map.of();
-        next.reach = new Reach(reach.start(), newEpoch.start().position() + 1);
+        next.reservedPositions =
+                new Reach(reservedPositions.start(), newEpoch.start().position() + 1);
         return next.record();
     }
 
@@ -304,7 +314,7 @@ public record GroupRecord(
     /** Returns the next version with different reserved positions. */
     GroupRecord withReservedPositions(Reach newReservation) {
         Draft next = new Draft(version + 1);
-        next.reach = newReservation;
+        next.reservedPositions = newReservation;
         return next.record();
     }
 
@@ -323,8 +333,8 @@ public record GroupRecord(
         private Map<NodeId, Registration> registrations = GroupRecord.this.registrations;
         private @Nullable NodeId uncleanCandidate;
         private Map<String, String> options = GroupRecord.this.options;
-        private Era era = GroupRecord.this.era;
-        private Reach reach = GroupRecord.this.reach;
+        private Era strategyEpoch = GroupRecord.this.strategyEpoch;
+        private Reach reservedPositions = GroupRecord.this.reservedPositions;
 
         Draft(long version) {
             this.version = version;
@@ -349,8 +359,8 @@ public record GroupRecord(
                     registrations,
                     uncleanCandidate,
                     options,
-                    era,
-                    reach);
+                    strategyEpoch,
+                    reservedPositions);
         }
     }
 }

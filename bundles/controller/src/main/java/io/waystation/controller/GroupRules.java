@@ -57,10 +57,12 @@ final class GroupRules {
                             ? confirmed(group.withUncleanCandidate(permit.candidate()))
                             : new Result(Verdict.STALE_VERSION, group);
             case ExtendPositionLimit extend ->
-                    extend.limit() > group.reach().limit()
+                    extend.limit() > group.reservedPositions().limit()
                             ? confirmed(
                                     group.withReservedPositions(
-                                            new Reach(group.reach().start(), extend.limit())))
+                                            new Reach(
+                                                    group.reservedPositions().start(),
+                                                    extend.limit())))
                             : new Result(Verdict.ALREADY_APPLIED, group);
         };
     }
@@ -97,7 +99,7 @@ final class GroupRules {
 
     private static Result register(GroupRecord group, Register command) {
         NodeId node = command.node();
-        if (!group.members().contains(node) || group.era().isSelfElected()) {
+        if (!group.members().contains(node) || group.strategyEpoch().isSelfElected()) {
             return new Result(Verdict.NOT_A_MEMBER, group);
         }
         Registration before = group.registrations().get(node);
@@ -110,7 +112,7 @@ final class GroupRules {
                 before != null && isTrusted
                         ? before.next(number, command.incarnation(), command.report())
                         : Registration.of(number, command.incarnation(), command.report())
-                                .inEpoch(group.era());
+                                .inEpoch(group.strategyEpoch());
         return confirmed(
                 removeIfIncomplete(group.withRegistration(node, registration), node, registration));
     }
@@ -208,7 +210,7 @@ final class GroupRules {
      */
     private static Result changeStrategy(GroupRecord group, ChangeStrategy command) {
         NextEra next = command.next();
-        if (next.before().compareTo(group.era().since()) < 0) {
+        if (next.before().compareTo(group.strategyEpoch().since()) < 0) {
             return new Result(Verdict.STALE_VERSION, group);
         }
         if (group.isSelfElected()) {
@@ -254,7 +256,7 @@ final class GroupRules {
         return group.phase() != Phase.SETTLED
                 && end != null
                 && group.inSync().contains(command.candidate())
-                && group.isAllBack()
+                && group.haveAllReturned()
                 && command.ends().keySet().containsAll(group.inSync())
                 && group.inSync().stream()
                         .allMatch(node -> end.compareTo(endOf(command.ends(), node)) >= 0);
@@ -280,7 +282,9 @@ final class GroupRules {
                         : last.next();
         return confirmed(
                 group.withMaster(
-                        candidate, next, Reaches.forNewMaster(group.reach(), longest, isLossy)));
+                        candidate,
+                        next,
+                        PositionLimits.forNewMaster(group.reservedPositions(), longest, isLossy)));
     }
 
     private static Term later(Term first, Term second) {

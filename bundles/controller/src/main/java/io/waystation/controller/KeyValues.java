@@ -29,7 +29,7 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     public static final int VALUE_CHARS_MAX = 1_000;
 
     /** The error message for a change that is {@link Verdict#INVALID}. */
-    public static final String TOO_MUCH =
+    public static final String LIMIT_EXCEEDED_MESSAGE =
             "There are too many accounts and settings, or a text is too long";
 
     static final int KEY_CHARS_MAX = 100;

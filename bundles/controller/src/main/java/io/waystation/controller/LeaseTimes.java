@@ -10,18 +10,18 @@ import java.util.concurrent.TimeUnit;
  * @param leaseNs the lease duration, from the time at which the confirmed heartbeat was sent
  * @param marginNs the additional time that voters wait; it must exceed the drift between two clocks
  *     during a lease
- * @param beatNs the heartbeat interval
+ * @param heartbeatIntervalNs the heartbeat interval
  */
-public record LeaseTimes(long leaseNs, long marginNs, long beatNs) {
+public record LeaseTimes(long leaseNs, long marginNs, long heartbeatIntervalNs) {
     public static final LeaseTimes DEFAULT = ofMs(500, 50, 100);
 
     public LeaseTimes {
         Check.input(
-                beatNs > 0 && marginNs > 0 && leaseNs > 2 * beatNs,
+                heartbeatIntervalNs > 0 && marginNs > 0 && leaseNs > 2 * heartbeatIntervalNs,
                 "lease of %s ns, margin of %s ns, heartbeat interval of %s ns",
                 leaseNs,
                 marginNs,
-                beatNs);
+                heartbeatIntervalNs);
     }
 
     public static LeaseTimes ofMs(long leaseMs, long marginMs, long heartbeatIntervalMs) {

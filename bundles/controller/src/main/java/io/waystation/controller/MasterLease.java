@@ -76,7 +76,7 @@ public final class MasterLease {
      * @param number the sequence number, higher than all earlier ones
      * @param requestedLimit the {@link #limit} that the heartbeat requests
      */
-    public void send(long number, Moment now, long requestedLimit) {
+    public void recordHeartbeat(long number, Moment now, long requestedLimit) {
         Heartbeat last = pendingHeartbeats.peekLast();
         if (last != null && now.driftFromNs(last.sent) > times.marginNs()) {
             pendingHeartbeats.clear();

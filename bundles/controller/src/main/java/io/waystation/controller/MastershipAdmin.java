@@ -27,7 +27,7 @@ public interface MastershipAdmin {
      * Returns the controller leader's state, together with the last replica reports from a majority
      * of the voters.
      */
-    CompletionStage<ControllerView> wideView();
+    CompletionStage<ControllerView> quorumView();
 
     /**
      * Elects a replica that may lack committed entries, if no other replica is electable. Entries
@@ -54,8 +54,8 @@ public interface MastershipAdmin {
      * Requests that the master of a self-electing group hand over to another replica. The
      * controller does not learn the outcome; query the replicas for it.
      */
-    void orderHandOver(GroupName group, NodeId master, NodeId candidate);
+    void requestHandOver(GroupName group, NodeId master, NodeId candidate);
 
     /** Records the cause of a term's election in the group's election history. */
-    void explain(GroupName group, Term term, Election.Cause cause);
+    void recordCause(GroupName group, Term term, Election.Cause cause);
 }

@@ -124,7 +124,9 @@ public record RecoveryRules(
                                     candidates,
                                     Set.of())
                             .withReservedPositions(
-                                    isComplete ? group.reach() : beyondLostReplicas(group));
+                                    isComplete
+                                            ? group.reservedPositions()
+                                            : beyondLostReplicas(group));
         }
         return next.withVersion(Math.max(next.version(), version) + 1);
     }
@@ -159,8 +161,8 @@ public record RecoveryRules(
 
     private Reach beyondLostReplicas(GroupRecord group) {
         long used = log(group).position();
-        if (group.reach().limit() != Reach.ANY.limit()) {
-            used = Math.max(used, group.reach().limit());
+        if (group.reservedPositions().limit() != Reach.ANY.limit()) {
+            used = Math.max(used, group.reservedPositions().limit());
         }
         if (isSelfElected(group) && !logs.containsKey(group.group())) {
             used = Math.max(used, UNKNOWN_POSITION);
@@ -214,7 +216,7 @@ public record RecoveryRules(
         if (isSelfElected(group)) {
             return "messages that only the lost majority had";
         }
-        if (survivors.stream().noneMatch(group::hasAll)) {
+        if (survivors.stream().noneMatch(group::hasAllCommitted)) {
             return "all messages since the survivors fell out of sync";
         }
         if (!keepsWholeLog(group)) {
@@ -228,7 +230,7 @@ public record RecoveryRules(
     }
 
     private boolean wasInSync(GroupRecord group) {
-        return !isSelfElected(group) && group.hasAll(self);
+        return !isSelfElected(group) && group.hasAllCommitted(self);
     }
 
     private Term lastKnownTerm(GroupRecord group) {
@@ -266,8 +268,8 @@ public record RecoveryRules(
     }
 
     private String strategy(GroupRecord group) {
-        return group.era().isFirst()
+        return group.strategyEpoch().isFirst()
                 ? initialStrategies.getOrDefault(group.group(), SYNC)
-                : group.era().strategy();
+                : group.strategyEpoch().strategy();
     }
 }

@@ -1,10 +1,10 @@
 package io.waystation.controller;
 
-import io.waystation.controller.ElectionWatch.Heard;
-import io.waystation.controller.ElectionWatch.Step;
-import io.waystation.controller.ElectionWatch.Submit;
-import io.waystation.controller.ElectionWatch.SubmitLater;
-import io.waystation.controller.ElectionWatch.Wait;
+import io.waystation.controller.ElectionPlanner.Observation;
+import io.waystation.controller.ElectionPlanner.Step;
+import io.waystation.controller.ElectionPlanner.Submit;
+import io.waystation.controller.ElectionPlanner.SubmitLater;
+import io.waystation.controller.ElectionPlanner.Wait;
 import io.waystation.controller.GroupCommand.Elect;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -71,18 +71,19 @@ public final class RecoveryWait {
     }
 
     /**
-     * Returns the next step of {@link ElectionWatch}, but replaces an election that is not yet due
-     * with {@link Wait}.
+     * Returns the next step of {@link ElectionPlanner}, but replaces an election that is not yet
+     * due with {@link Wait}.
      */
     public Step next(
-            ElectionWatch planner,
+            ElectionPlanner planner,
             GroupRecord group,
-            Heard observation,
+            Observation observation,
             Reports reports,
             long nowNs) {
         Map<NodeId, LogEnd> ends = withoutStaleLogs(group, observation.ends(), reports);
         Step step =
-                planner.next(group, new Heard(observation.expired(), observation.agreed(), ends));
+                planner.next(
+                        group, new Observation(observation.expired(), observation.agreed(), ends));
         Function<Elect, Step> decide =
                 elect ->
                         isDue(planner, group, observation, reports, nowNs)
@@ -105,7 +106,7 @@ public final class RecoveryWait {
             GroupRecord group, Map<NodeId, LogEnd> ends, Reports reports) {
         LogEnd longest =
                 ends.entrySet().stream()
-                        .filter(each -> group.hasAll(each.getKey()))
+                        .filter(each -> group.hasAllCommitted(each.getKey()))
                         .map(Map.Entry::getValue)
                         .max(Comparator.naturalOrder())
                         .orElse(LogEnd.EMPTY);
@@ -120,16 +121,16 @@ public final class RecoveryWait {
 
     /** Returns whether a clean election would rely only on restarted, unverified replicas. */
     private static boolean isUnverified(GroupRecord group, Elect elect, Reports reports) {
-        return group.hasAll(elect.candidate())
+        return group.hasAllCommitted(elect.candidate())
                 && elect.ends().keySet().stream()
-                        .filter(group::hasAll)
+                        .filter(group::hasAllCommitted)
                         .allMatch(reports.unverifiedSinceNs()::containsKey);
     }
 
     private boolean isDue(
-            ElectionWatch planner,
+            ElectionPlanner planner,
             GroupRecord group,
-            Heard observation,
+            Observation observation,
             Reports reports,
             long nowNs) {
         Set<NodeId> unreachable = new TreeSet<>(group.members());
@@ -137,7 +138,7 @@ public final class RecoveryWait {
         unreachable.removeAll(reports.unavailable());
         long lastReportNs =
                 reports.unverifiedSinceNs().entrySet().stream()
-                        .filter(each -> group.hasAll(each.getKey()))
+                        .filter(each -> group.hasAllCommitted(each.getKey()))
                         .mapToLong(Map.Entry::getValue)
                         .max()
                         .orElse(nowNs);
@@ -173,7 +174,7 @@ public final class RecoveryWait {
      * Makes the election skip terms if a replica is missing, because that replica may know terms
      * that a rolled-back controller has lost.
      */
-    private Elect skipTerms(GroupRecord group, Elect elect, Heard observation) {
+    private Elect skipTerms(GroupRecord group, Elect elect, Observation observation) {
         if (observation.ends().keySet().containsAll(group.members())) {
             return elect;
         }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * A command that creates a new revision of the configuration document. The sender validates the
  * values, because voters of different releases must reach the same result.
  *
- * @param request a random id by which the sender recognizes its own revision
+ * @param requestId a random id by which the sender recognizes its own revision
  * @param author the name shown in the history
  * @param timeMs the sender's wall-clock time, in milliseconds since the epoch
  * @param expectedRevision the revision that the sender read; at any other revision the command has
@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param values the complete new content
  */
 public record ReplaceConfiguration(
-        long request,
+        long requestId,
         String author,
         long timeMs,
         long expectedRevision,

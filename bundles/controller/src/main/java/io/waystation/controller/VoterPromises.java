@@ -44,7 +44,7 @@ public final class VoterPromises {
      * @param term the master's term, which may be newer than the one that this voter knows
      * @return whether the heartbeat is confirmed and the promise was renewed
      */
-    public boolean beat(GroupRecord group, NodeId master, Term term, long nowNs) {
+    public boolean confirmHeartbeat(GroupRecord group, NodeId master, Term term, long nowNs) {
         int order = term.compareTo(group.term());
         boolean isCurrentMaster = order == 0 && master.equals(group.master());
         if (!(isCurrentMaster || order > 0) || hasAgreed(group)) {
@@ -65,7 +65,7 @@ public final class VoterPromises {
     /**
      * Returns whether all lease promises for a group have expired, so that an election is allowed.
      */
-    public boolean hasRunOut(GroupName group, long nowNs) {
+    public boolean hasExpired(GroupName group, long nowNs) {
         long until = untilNs.getOrDefault(group, startedNs + times.promiseNs());
         return nowNs - Math.max(until, startedNs + times.promiseNs()) >= 0;
     }
@@ -77,7 +77,7 @@ public final class VoterPromises {
      *     is sent
      */
     public boolean agree(GroupRecord group, long version, long nowNs) {
-        boolean agrees = version == group.version() && hasRunOut(group.group(), nowNs);
+        boolean agrees = version == group.version() && hasExpired(group.group(), nowNs);
         if (agrees) {
             agreed.put(group.group(), version);
         }

@@ -35,7 +35,7 @@
  *       the master returns first, {@link GroupCommand.Reaffirm} invalidates the agreements.
  * </ol>
  *
- * <p>{@link ElectionWatch} chooses these steps, and {@link RecoveryWait} delays an election among
+ * <p>{@link ElectionPlanner} chooses these steps, and {@link RecoveryWait} delays an election among
  * restarted replicas. The first election of a strategy epoch needs no agreement, because no lease
  * exists yet. Neither does a hand-over, because the master releases its lease first.
  *
@@ -52,7 +52,7 @@
  *   <li>A replica outside the in-sync set is elected only with an operator's {@link
  *       GroupCommand.PermitUnclean}.
  *   <li>An election that may lose entries starts a new term generation and continues above the
- *       {@linkplain Reaches reserved position limit}, so that no position is reused.
+ *       {@linkplain PositionLimits reserved position limit}, so that no position is reused.
  * </ul>
  *
  * <h2>Threads</h2>

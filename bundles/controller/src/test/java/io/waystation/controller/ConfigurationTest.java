@@ -236,7 +236,7 @@ class ConfigurationTest {
         GroupFixture fixture = GroupFixture.running();
         Map<String, String> drained = Map.of(Configuration.drainedKey("b"), "true");
         assertEquals(Verdict.CONFIRMED, fixture.apply(command(0, drained)));
-        assertTrue(fixture.group().hasAll(B));
+        assertTrue(fixture.group().hasAllCommitted(B));
         assertEquals(Verdict.NOT_ELECTABLE, fixture.elect(B));
         assertEquals(Verdict.NOT_ELECTABLE, fixture.apply(handOver(fixture, B)));
         assertEquals(Verdict.CONFIRMED, fixture.apply(handOver(fixture, C)));

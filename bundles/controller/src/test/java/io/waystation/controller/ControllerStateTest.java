@@ -102,16 +102,16 @@ class ControllerStateTest {
 
     @Test
     void uncleanMasterContinuesAfterReservedPositions() {
-        Reach before = group.group().reach();
-        assertEquals(new Reach(0, Reaches.HEADROOM), before);
+        Reach before = group.group().reservedPositions();
+        assertEquals(new Reach(0, PositionLimits.HEADROOM), before);
         group.alterInSync(A, Set.of(A));
         permit(group, C);
         group.elect(C, true, Set.of(C));
-        Reach after = group.group().reach();
+        Reach after = group.group().reservedPositions();
         assertEquals(before.limit(), after.start());
-        assertEquals(after.start() + Reaches.HEADROOM, after.limit());
+        assertEquals(after.start() + PositionLimits.HEADROOM, after.limit());
         group.elect(C);
-        assertEquals(after, group.group().reach(), "nothing was lost");
+        assertEquals(after, group.group().reservedPositions(), "nothing was lost");
     }
 
     @Test
@@ -125,13 +125,13 @@ class ControllerStateTest {
     @Test
     void mergesElectionReportsIdempotentlyInAnyOrder() {
         Term term = Term.of(0, 0, 7);
-        Election truncation = Election.cutOff(term, C, 12);
+        Election truncation = Election.truncated(term, C, 12);
         Election stopped = Election.causedBy(term, Cause.STOPPED);
         Election elected = Election.observed(term, new Times(1, 2, 3, 0), new Votes(2, 3));
         Election served = Election.served(term, A, Cause.UNKNOWN, new Times(0, 0, 0, 4));
         for (Election report : List.of(truncation, stopped, elected, served)) {
-            assertEquals(Verdict.CONFIRMED, group.apply(new NoteElection(GROUP, report)));
-            assertEquals(Verdict.ALREADY_APPLIED, group.apply(new NoteElection(GROUP, report)));
+            assertEquals(Verdict.CONFIRMED, group.apply(new RecordElection(GROUP, report)));
+            assertEquals(Verdict.ALREADY_APPLIED, group.apply(new RecordElection(GROUP, report)));
         }
         assertEquals(
                 new Election(
@@ -169,7 +169,7 @@ class ControllerStateTest {
         for (int i = 2 * Elections.KEPT_MAX; i > 0; i--) {
             Verdict unused =
                     group.apply(
-                            new NoteElection(
+                            new RecordElection(
                                     GROUP, Election.causedBy(Term.of(0, 0, i), Cause.LOST)));
         }
         List<Election> kept = group.state().elections().of(GROUP);

@@ -7,11 +7,11 @@ import static io.waystation.controller.GroupFixture.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.controller.ElectionWatch.AskToAgree;
-import io.waystation.controller.ElectionWatch.Heard;
-import io.waystation.controller.ElectionWatch.Submit;
-import io.waystation.controller.ElectionWatch.SubmitLater;
-import io.waystation.controller.ElectionWatch.Wait;
+import io.waystation.controller.ElectionPlanner.Observation;
+import io.waystation.controller.ElectionPlanner.RequestAgreement;
+import io.waystation.controller.ElectionPlanner.Submit;
+import io.waystation.controller.ElectionPlanner.SubmitLater;
+import io.waystation.controller.ElectionPlanner.Wait;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;
@@ -27,7 +27,7 @@ class ElectionPlannerTest {
     private static final NodeId V2 = new NodeId("v2");
 
     private final GroupFixture group = GroupFixture.running();
-    private final ElectionWatch planner = new ElectionWatch(3);
+    private final ElectionPlanner planner = new ElectionPlanner(3);
 
     @Test
     void waitsWhileMasterIsHealthy() {
@@ -38,7 +38,7 @@ class ElectionPlannerTest {
     @Test
     void requestsAgreementWhenMajorityOfPromisesExpired() {
         assertEquals(
-                new AskToAgree(group.group().version()),
+                new RequestAgreement(group.group().version()),
                 next(Set.of(V1, V2), Set.of(), Map.of(B, end(9))));
     }
 
@@ -72,7 +72,9 @@ class ElectionPlannerTest {
         group.start(A);
         Map<NodeId, LogEnd> ends = Map.of(A, end(7), B, end(5));
         assertEquals(new Wait(), next(Set.of(V1), Set.of(), ends));
-        assertEquals(new AskToAgree(group.group().version()), next(Set.of(V1, V2), Set.of(), ends));
+        assertEquals(
+                new RequestAgreement(group.group().version()),
+                next(Set.of(V1, V2), Set.of(), ends));
         assertEquals(elect(A, ends), next(Set.of(), Set.of(V1, V2), ends));
     }
 
@@ -116,13 +118,13 @@ class ElectionPlannerTest {
                 planner.next(adopted.group(), observation(all)));
     }
 
-    private static Heard observation(Map<NodeId, LogEnd> ends) {
-        return new Heard(Set.of(), Set.of(), ends);
+    private static Observation observation(Map<NodeId, LogEnd> ends) {
+        return new Observation(Set.of(), Set.of(), ends);
     }
 
-    private ElectionWatch.Step next(
+    private ElectionPlanner.Step next(
             Set<NodeId> expired, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {
-        return planner.next(group.group(), new Heard(expired, agreed, ends));
+        return planner.next(group.group(), new Observation(expired, agreed, ends));
     }
 
     private Submit elect(NodeId candidate, Map<NodeId, LogEnd> ends) {

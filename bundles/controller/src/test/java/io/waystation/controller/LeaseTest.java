@@ -30,7 +30,7 @@ class LeaseTest {
 
     @Test
     void leaseStartsAtSendTimeOfHeartbeatConfirmedByMajority() {
-        lease.send(1, at(50), 0);
+        lease.recordHeartbeat(1, at(50), 0);
         lease.confirm(1, V1);
         lease.confirm(1, V1);
         assertEquals(Long.MIN_VALUE, lease.untilNs(at(900)), "one voter is no majority");
@@ -41,8 +41,8 @@ class LeaseTest {
 
     @Test
     void doesNotCombineConfirmationsOfDifferentHeartbeats() {
-        lease.send(1, at(0), 0);
-        lease.send(2, at(100), 0);
+        lease.recordHeartbeat(1, at(0), 0);
+        lease.recordHeartbeat(2, at(100), 0);
         lease.confirm(1, V1);
         lease.confirm(2, V2);
         assertEquals(Long.MIN_VALUE, lease.untilNs(at(200)));
@@ -50,8 +50,8 @@ class LeaseTest {
 
     @Test
     void oldHeartbeatDoesNotShortenLease() {
-        lease.send(1, at(0), 0);
-        lease.send(2, at(100), 0);
+        lease.recordHeartbeat(1, at(0), 0);
+        lease.recordHeartbeat(2, at(100), 0);
         confirm(2);
         confirm(1);
         assertEquals(1100, lease.untilNs(at(200)));
@@ -59,14 +59,14 @@ class LeaseTest {
 
     @Test
     void onlyCurrentVoterSetRenewsLease() {
-        lease.send(1, at(0), 0);
+        lease.recordHeartbeat(1, at(0), 0);
         confirm(1);
-        lease.send(2, at(100), 0);
+        lease.recordHeartbeat(2, at(100), 0);
         lease.confirm(2, V1);
         lease.changeVoters(Set.of(V1, V2));
         lease.confirm(2, V2);
         assertEquals(1000, lease.untilNs(at(200)), "as before");
-        lease.send(3, at(200), 0);
+        lease.recordHeartbeat(3, at(200), 0);
         lease.confirm(3, V1);
         lease.confirm(3, V3);
         assertEquals(1000, lease.untilNs(at(300)), "v3 votes no longer");
@@ -76,7 +76,7 @@ class LeaseTest {
 
     @Test
     void endsWhenTheMachineWasSuspended() {
-        lease.send(1, at(0), 0);
+        lease.recordHeartbeat(1, at(0), 0);
         confirm(1);
         assertEquals(1000, lease.untilNs(new Moment(500, 590)));
         assertEquals(Long.MIN_VALUE, lease.untilNs(new Moment(500, 700)));
@@ -85,8 +85,8 @@ class LeaseTest {
 
     @Test
     void heartbeatSentBeforeClockJumpGrantsNoLease() {
-        lease.send(1, at(0), 0);
-        lease.send(2, new Moment(100, 5100), 0);
+        lease.recordHeartbeat(1, at(0), 0);
+        lease.recordHeartbeat(2, new Moment(100, 5100), 0);
         confirm(1);
         assertEquals(Long.MIN_VALUE, lease.untilNs(new Moment(100, 5100)));
         confirm(2);
@@ -95,40 +95,40 @@ class LeaseTest {
 
     @Test
     void aVoterKeepsItsPromiseForLeaseAndMargin() {
-        assertTrue(voter.beat(group.group(), A, group.group().term(), 5000));
-        assertFalse(voter.hasRunOut(GROUP, 6099));
+        assertTrue(voter.confirmHeartbeat(group.group(), A, group.group().term(), 5000));
+        assertFalse(voter.hasExpired(GROUP, 6099));
         assertFalse(voter.agree(group.group(), group.group().version(), 6099));
-        assertTrue(voter.hasRunOut(GROUP, 6100));
+        assertTrue(voter.hasExpired(GROUP, 6100));
         assertTrue(voter.agree(group.group(), group.group().version(), 6100));
     }
 
     @Test
     void newMasterGetsPromiseBeforeFirstHeartbeat() {
-        assertTrue(voter.hasRunOut(GROUP, 5000));
+        assertTrue(voter.hasExpired(GROUP, 5000));
         voter.onMasterElected(GROUP, 5000);
         assertFalse(voter.agree(group.group(), group.group().version(), 6099));
-        assertTrue(voter.hasRunOut(GROUP, 6100));
-        assertTrue(voter.beat(group.group(), A, group.group().term(), 6000));
+        assertTrue(voter.hasExpired(GROUP, 6100));
+        assertTrue(voter.confirmHeartbeat(group.group(), A, group.group().term(), 6000));
         voter.onMasterElected(GROUP, 5500);
-        assertFalse(voter.hasRunOut(GROUP, 7099), "no promise is shortened");
+        assertFalse(voter.hasExpired(GROUP, 7099), "no promise is shortened");
     }
 
     @Test
     void restartedVoterRefusesElectionsUntilPromisesExpire() {
         VoterPromises restarted = new VoterPromises(TIMES, 700, Map.of());
-        assertFalse(restarted.hasRunOut(GROUP, 1799));
-        assertTrue(restarted.hasRunOut(GROUP, 1800));
+        assertFalse(restarted.hasExpired(GROUP, 1799));
+        assertTrue(restarted.hasExpired(GROUP, 1800));
     }
 
     @Test
     void voterConfirmsNoHeartbeatAfterAgreeingToElection() {
         long version = group.group().version();
         assertTrue(voter.agree(group.group(), version, 2000));
-        assertFalse(voter.beat(group.group(), A, group.group().term(), 2001));
+        assertFalse(voter.confirmHeartbeat(group.group(), A, group.group().term(), 2001));
         VoterPromises restarted = new VoterPromises(TIMES, 3000, voter.agreed());
-        assertFalse(restarted.beat(group.group(), A, group.group().term(), 3001));
+        assertFalse(restarted.confirmHeartbeat(group.group(), A, group.group().term(), 3001));
         group.apply(new GroupCommand.Reaffirm(GROUP, version));
-        assertTrue(restarted.beat(group.group(), A, group.group().term(), 3002));
+        assertTrue(restarted.confirmHeartbeat(group.group(), A, group.group().term(), 3002));
     }
 
     @Test
@@ -139,13 +139,14 @@ class LeaseTest {
 
     @Test
     void aVoterConfirmsOnlyTheMasterOfTheTerm() {
-        assertFalse(voter.beat(group.group(), B, group.group().term(), 0));
+        assertFalse(voter.confirmHeartbeat(group.group(), B, group.group().term(), 0));
         assertTrue(
-                voter.beat(group.group(), B, group.group().term().next(), 0),
+                voter.confirmHeartbeat(group.group(), B, group.group().term().next(), 0),
                 "this voter has not applied the election yet");
         group.elect(C);
-        assertFalse(voter.beat(group.group(), A, GroupFixture.running().group().term(), 0));
-        assertTrue(voter.beat(group.group(), C, group.group().term(), 0));
+        assertFalse(
+                voter.confirmHeartbeat(group.group(), A, GroupFixture.running().group().term(), 0));
+        assertTrue(voter.confirmHeartbeat(group.group(), C, group.group().term(), 0));
     }
 
     private static Moment at(long ns) {

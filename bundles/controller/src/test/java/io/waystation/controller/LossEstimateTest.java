@@ -29,10 +29,10 @@ class LossEstimateTest {
 
     private final GroupFixture group = GroupFixture.running();
 
-    private Loss loss(List<List<LastReplicaReport>> reports, long committed) {
+    private LossEstimate loss(List<List<LastReplicaReport>> reports, long committed) {
         LogEnd end = new LogEnd(9, group.group().term(), committed);
         ReplicaView candidate = new ReplicaView(GROUP, C, 1, Map.of(), end);
-        return Loss.of(
+        return LossEstimate.of(
                 group.group(), LastReplicaReport.ofMajority(reports, 2), candidate, committed);
     }
 
@@ -45,7 +45,7 @@ class LossEstimateTest {
         group.alterInSync(A, Set.of(A));
         List<LastReplicaReport> first = List.of(report(A, 12_000, 20_000));
         List<LastReplicaReport> second = List.of(report(A, 14_000, 18_000));
-        assertEquals(new Loss(4_000, 10_000), loss(List.of(first, second), 10_000));
+        assertEquals(new LossEstimate(4_000, 10_000), loss(List.of(first, second), 10_000));
     }
 
     /** A voter that did not respond may have received a higher limit than the one that did. */
@@ -54,7 +54,7 @@ class LossEstimateTest {
         group.alterInSync(A, Set.of(A));
         List<LastReplicaReport> only = List.of(report(A, 12_000, 20_000));
         assertEquals(
-                new Loss(2_000, Reaches.HEADROOM - 10_000),
+                new LossEstimate(2_000, PositionLimits.HEADROOM - 10_000),
                 loss(List.of(only, List.of()), 10_000),
                 "no master writes beyond its reserved position limit");
     }
@@ -64,7 +64,7 @@ class LossEstimateTest {
         group.alterInSync(A, Set.of(A, B));
         List<LastReplicaReport> reports =
                 List.of(report(A, 12_000, 12_000), report(B, 13_000, 13_000));
-        assertEquals(new Loss(3_000, 3_000), loss(List.of(reports, reports), 10_000));
+        assertEquals(new LossEstimate(3_000, 3_000), loss(List.of(reports, reports), 10_000));
     }
 
     @Test
@@ -80,11 +80,14 @@ class LossEstimateTest {
 
     @Test
     void extendsPositionLimitWhenHalfOfHeadroomIsUsed() {
-        assertNull(Reaches.due(group.group(), Map.of(A, end(1))));
-        assertNull(Reaches.due(group.group(), Map.of(B, end(Reaches.HEADROOM))));
+        assertNull(PositionLimits.extensionDue(group.group(), Map.of(A, end(1))));
+        assertNull(
+                PositionLimits.extensionDue(
+                        group.group(), Map.of(B, end(PositionLimits.HEADROOM))));
         ExtendPositionLimit due =
-                Reaches.due(group.group(), Map.of(A, end(Reaches.HEADROOM / 2 + 1)));
-        assertEquals(new ExtendPositionLimit(GROUP, Reaches.HEADROOM / 2 * 3), due);
+                PositionLimits.extensionDue(
+                        group.group(), Map.of(A, end(PositionLimits.HEADROOM / 2 + 1)));
+        assertEquals(new ExtendPositionLimit(GROUP, PositionLimits.HEADROOM / 2 * 3), due);
         long version = group.group().version();
         assertEquals(Verdict.CONFIRMED, group.apply(new ExtendPositionLimit(GROUP, 1L << 40)));
         assertEquals(

@@ -44,8 +44,8 @@ final class RecoveryRulesTest {
         GroupRecord group = recovered(rules);
 
         assertEquals(Set.of(B), group.inSync());
-        assertEquals("async", group.era().strategy());
-        assertTrue(group.reach().start() > fixture.group().reach().limit());
+        assertEquals("async", group.strategyEpoch().strategy());
+        assertTrue(group.reservedPositions().start() > fixture.group().reservedPositions().limit());
         assertTrue(group.term().generation() > fixture.group().term().generation());
         assertTrue(rules.commitsWholeLog(fixture.group()));
         assertEquals("the last messages of the lost master", rules.plans().getFirst().loss());
@@ -59,7 +59,7 @@ final class RecoveryRulesTest {
         RecoveryRules rules = rules(fixture, "sync", A, C);
 
         assertFalse(rules.commitsWholeLog(fixture.group()));
-        assertEquals(fixture.group().term(), recovered(rules).era().start().term());
+        assertEquals(fixture.group().term(), recovered(rules).strategyEpoch().start().term());
         assertEquals(
                 "all messages since the survivors fell out of sync",
                 rules.plans().getFirst().loss());
@@ -80,18 +80,18 @@ final class RecoveryRulesTest {
         GroupRecord group = recovered(rules(fixture, "sync"));
 
         assertEquals(Phase.ADOPTING, group.phase());
-        assertEquals(fixture.group().reach(), group.reach());
+        assertEquals(fixture.group().reservedPositions(), group.reservedPositions());
     }
 
     @Test
     void aRaftGroupPassesThroughSyncOnlyIfItHasLostItsMajority() {
-        assertTrue(recovered(rules(new GroupFixture(), "raft", A)).era().isFirst());
+        assertTrue(recovered(rules(new GroupFixture(), "raft", A)).strategyEpoch().isFirst());
 
         GroupRecord group = recovered(rules(new GroupFixture(), "raft", A, C));
 
-        assertEquals("sync", group.era().strategy());
+        assertEquals("sync", group.strategyEpoch().strategy());
         assertEquals("a+b+c", group.options().get(Configuration.MEMBERS));
-        assertTrue(group.reach().start() > END.position());
+        assertTrue(group.reservedPositions().start() > END.position());
     }
 
     @Test

@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.controller.ElectionWatch.Heard;
-import io.waystation.controller.ElectionWatch.Step;
-import io.waystation.controller.ElectionWatch.Submit;
-import io.waystation.controller.ElectionWatch.SubmitLater;
-import io.waystation.controller.ElectionWatch.Wait;
+import io.waystation.controller.ElectionPlanner.Observation;
+import io.waystation.controller.ElectionPlanner.Step;
+import io.waystation.controller.ElectionPlanner.Submit;
+import io.waystation.controller.ElectionPlanner.SubmitLater;
+import io.waystation.controller.ElectionPlanner.Wait;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;
@@ -146,9 +146,9 @@ class RecoveryWaitTest {
 
     private Step next(long nowNs) {
         return wait.next(
-                new ElectionWatch(3),
+                new ElectionPlanner(3),
                 group.group(),
-                new Heard(voters, voters, ends),
+                new Observation(voters, voters, ends),
                 new RecoveryWait.Reports(unverified, unavailable),
                 nowNs);
     }

@@ -144,7 +144,7 @@ final class TopologyRulesTest {
                 new GroupCommand.AlterInSync(
                         SEEDED, N1, group.term(), group.version(), Set.of(N1, N2, N3)));
         change(new ContinueDecommission());
-        assertEquals(List.of(N1, N3), state.group(SEEDED).wanted());
+        assertEquals(List.of(N1, N3), state.group(SEEDED).desiredMembers());
         apply(new GroupCommand.Configure(SEEDED, List.of(N1, N3)));
         change(new ContinueDecommission());
 

@@ -62,7 +62,7 @@ public final class Drill {
 
     private final DrillOptions options;
     private final LocalCluster cluster;
-    private final Map<String, OtherProducer> externalProducers;
+    private final Map<String, ExternalProducer> externalProducers;
     private final RandomGenerator random;
     private final TargetSelector targets;
     private final FaultInjector injector;
@@ -89,7 +89,7 @@ public final class Drill {
     public Drill(
             DrillOptions options,
             LocalCluster cluster,
-            Map<String, OtherProducer> externalProducers,
+            Map<String, ExternalProducer> externalProducers,
             Consumer<String> progress) {
         this.options = options;
         this.cluster = cluster;
@@ -98,16 +98,13 @@ public final class Drill {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(options.seed());
         targets = new TargetSelector(cluster, random, RECOVERY_TIMEOUT);
         sites =
-                options.faults().getFirst().isOfSites()
+                options.faults().getFirst().isSiteFault()
                         ? new SiteFaults(cluster, awaiter, START_TIMEOUT)
                         : null;
-        boolean hasNetworkFaults = options.faults().stream().anyMatch(Fault::isOfNetwork);
+        boolean hasNetworkFaults = options.faults().stream().anyMatch(Fault::isNetworkFault);
         injector =
                 new FaultInjector(
-                        cluster,
-                        awaiter,
-                        START_TIMEOUT,
-                        hasNetworkFaults ? cluster.cables() : null);
+                        cluster, awaiter, START_TIMEOUT, hasNetworkFaults ? cluster.links() : null);
     }
 
     /**
@@ -216,7 +213,7 @@ public final class Drill {
             // Sends must resume through a failover, before the node returns.
             awaitSends(round);
         }
-        if (fault.isOfNetwork() && !cluster.nameServerListsTopic(TOPIC, node)) {
+        if (fault.isNetworkFault() && !cluster.nameServerListsTopic(TOPIC, node)) {
             nameServersWithoutRoutes.add(node + " in round " + (index + 1));
         }
         injector.repair(fault, node);

@@ -47,7 +47,7 @@ public enum Fault {
     }
 
     /** Returns whether the fault requires two sites and a witness. */
-    public boolean isOfSites() {
+    public boolean isSiteFault() {
         return switch (this) {
             case SWITCHOVER, SITE_KILL, SITE_CUT, LINK_CUT, WITNESS_CUT -> true;
             default -> false;
@@ -63,7 +63,7 @@ public enum Fault {
     }
 
     /** Returns whether the fault requires network links that can be partitioned. */
-    public boolean isOfNetwork() {
+    public boolean isNetworkFault() {
         return switch (this) {
             case CUT, MUTE, DEAF, CUT_CONTROLLER, FLAP -> true;
             default -> false;

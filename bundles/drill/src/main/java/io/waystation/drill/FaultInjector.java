@@ -55,11 +55,11 @@ final class FaultInjector {
             case KILL_ZONE -> cluster.killAll(cluster.plan().nodesInZoneOf(node));
             case STOP -> cluster.stop(node);
             case PAUSE, STALL -> cluster.pause(node);
-            case CUT, FLAP -> links().cut(node, others, BOTH_DIRECTIONS);
-            case MUTE -> links().cut(node, others, EnumSet.of(Direction.FORWARD));
-            case DEAF -> links().cut(node, others, EnumSet.of(Direction.BACKWARD));
+            case CUT, FLAP -> links().partition(node, others, BOTH_DIRECTIONS);
+            case MUTE -> links().partition(node, others, EnumSet.of(Direction.FORWARD));
+            case DEAF -> links().partition(node, others, EnumSet.of(Direction.BACKWARD));
             case CUT_CONTROLLER ->
-                    links().cut(node, nodesWithoutSharedGroup(node), BOTH_DIRECTIONS);
+                    links().partition(node, nodesWithoutSharedGroup(node), BOTH_DIRECTIONS);
             case RESTART_ALL -> cluster.killAll();
             default -> throw new IllegalArgumentException(fault.cliName() + " is not a node fault");
         }
@@ -82,7 +82,7 @@ final class FaultInjector {
             }
             case CUT, MUTE, DEAF, CUT_CONTROLLER -> {
                 awaiter.sleep(PARTITION_DURATION);
-                links().mend();
+                links().heal();
             }
             case FLAP -> flap(node);
             case RESTART_ALL, KILL_ZONE -> cluster.start(startTimeout);
@@ -97,11 +97,11 @@ final class FaultInjector {
     private void flap(String node) {
         for (int i = 0; i < FLAPS; i++) {
             awaiter.sleep(FLAP_INTERVAL);
-            links().mend();
+            links().heal();
             awaiter.sleep(FLAP_INTERVAL);
-            links().cut(node, others(node), BOTH_DIRECTIONS);
+            links().partition(node, others(node), BOTH_DIRECTIONS);
         }
-        links().mend();
+        links().heal();
     }
 
     private List<String> others(String node) {

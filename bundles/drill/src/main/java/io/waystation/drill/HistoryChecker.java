@@ -21,7 +21,7 @@ final class HistoryChecker {
     private final List<ObservedMessage> received;
     private final List<ObservedMessage> stored;
     private final Set<String> ordered;
-    private final Map<MessageLabel, List<Place>> locations;
+    private final Map<MessageLabel, List<MessageLocation>> locations;
     private final Map<Violation, List<String>> violations = new EnumMap<>(Violation.class);
 
     private HistoryChecker(
@@ -87,7 +87,7 @@ final class HistoryChecker {
      */
     static Set<ObservedMessage> absentFrom(
             List<ObservedMessage> stored, Set<ObservedMessage> quarantined) {
-        Map<Place, MessageLabel> byLocation = new HashMap<>();
+        Map<MessageLocation, MessageLabel> byLocation = new HashMap<>();
         stored.forEach(message -> byLocation.put(message.location(), message.label()));
         return quarantined.stream()
                 .filter(message -> !message.label().equals(byLocation.get(message.location())))
@@ -96,9 +96,9 @@ final class HistoryChecker {
 
     private void checkAcknowledged() {
         for (Send send : sends) {
-            Place acknowledgedAt = send.location();
+            MessageLocation acknowledgedAt = send.location();
             if (send.isAcknowledged() && acknowledgedAt != null) {
-                List<Place> found = locations.getOrDefault(send.label(), List.of());
+                List<MessageLocation> found = locations.getOrDefault(send.label(), List.of());
                 if (found.isEmpty()) {
                     report(Violation.LOST, send.label() + ", at " + acknowledgedAt);
                 } else if (!found.contains(acknowledgedAt)) {
@@ -118,7 +118,7 @@ final class HistoryChecker {
         Map<MessageLabel, Send> byLabel = new HashMap<>();
         sends.forEach(send -> byLabel.put(send.label(), send));
         long duplicates = 0;
-        for (Map.Entry<MessageLabel, List<Place>> entry : locations.entrySet()) {
+        for (Map.Entry<MessageLabel, List<MessageLocation>> entry : locations.entrySet()) {
             Send send = byLabel.get(entry.getKey());
             if (send == null) {
                 report(Violation.NEVER_SENT, entry.getKey() + ", at " + entry.getValue());
@@ -151,19 +151,19 @@ final class HistoryChecker {
     }
 
     private static String lane(Send send) {
-        Place location = send.location();
+        MessageLocation location = send.location();
         return location == null
                 ? ""
                 : send.label().producer() + " " + location.group() + " " + location.queue();
     }
 
     private static long offset(Send send) {
-        Place location = send.location();
+        MessageLocation location = send.location();
         return location == null ? -1 : location.offset();
     }
 
     private void checkReceived(Set<ObservedMessage> quarantined) {
-        Map<Place, MessageLabel> byLocation = new HashMap<>();
+        Map<MessageLocation, MessageLabel> byLocation = new HashMap<>();
         stored.forEach(message -> byLocation.put(message.location(), message.label()));
         Set<MessageLabel> labels =
                 Stream.concat(received.stream(), quarantined.stream())

@@ -5,4 +5,4 @@ package io.waystation.drill;
  *
  * @param atNs the time at which the message was read
  */
-public record ObservedMessage(MessageLabel label, Place location, long atNs) {}
+public record ObservedMessage(MessageLabel label, MessageLocation location, long atNs) {}

@@ -49,7 +49,7 @@ public record Outage(Fault fault, String node, long ms, Map<String, Long> client
     }
 
     private static boolean isInGroup(Send send, String group) {
-        Place location = send.location();
+        MessageLocation location = send.location();
         return location != null && location.group().equals(group);
     }
 

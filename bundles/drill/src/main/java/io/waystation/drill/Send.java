@@ -15,7 +15,7 @@ public record Send(
         long startNs,
         long endNs,
         Outcome outcome,
-        @Nullable Place location,
+        @Nullable MessageLocation location,
         boolean resent) {
 
     /** The outcome of a send as the producer sees it. */
@@ -31,7 +31,7 @@ public record Send(
         return new Send(label, startNs, 0, Outcome.UNKNOWN, null, false);
     }
 
-    Send acknowledged(Place acknowledgedAt, boolean wasResent, long nowNs) {
+    Send acknowledged(MessageLocation acknowledgedAt, boolean wasResent, long nowNs) {
         return new Send(label, startNs, nowNs, Outcome.ACKNOWLEDGED, acknowledgedAt, wasResent);
     }
 

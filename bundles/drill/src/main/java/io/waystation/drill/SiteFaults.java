@@ -113,7 +113,7 @@ final class SiteFaults {
         ObservedMessage observed =
                 new ObservedMessage(
                         MessageLabel.ofBody(new String(body, StandardCharsets.UTF_8)),
-                        new Place(
+                        new MessageLocation(
                                 entry.path("group").asText(),
                                 message.path("queue").asInt(),
                                 message.path("offset").asLong()),

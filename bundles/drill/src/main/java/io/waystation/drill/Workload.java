@@ -65,7 +65,7 @@ final class Workload implements AutoCloseable {
             String topic,
             History history,
             int ratePerSecond,
-            Map<String, OtherProducer> externalProducers) {
+            Map<String, ExternalProducer> externalProducers) {
         this.client = client;
         this.topic = topic;
         this.history = history;
@@ -133,10 +133,10 @@ final class Workload implements AutoCloseable {
         }
     }
 
-    private void sendExternal(OtherProducer other, MessageLabel label) {
+    private void sendExternal(ExternalProducer other, MessageLabel label) {
         Send send = history.begin(label);
         try {
-            Place location = other.send(topic, label.body(BODY_LENGTH));
+            MessageLocation location = other.send(topic, label.body(BODY_LENGTH));
             history.end(send.acknowledged(location, true, System.nanoTime()));
         } catch (RuntimeException notAcknowledged) {
             history.end(send.failed(true, System.nanoTime()));
@@ -182,8 +182,8 @@ final class Workload implements AutoCloseable {
                 System.nanoTime());
     }
 
-    private static Place location(MessageQueue queue, long offset) {
-        return new Place(queue.brokerName(), queue.queueId(), offset);
+    private static MessageLocation location(MessageQueue queue, long offset) {
+        return new MessageLocation(queue.brokerName(), queue.queueId(), offset);
     }
 
     /** Stops the producers and waits for their last responses. The consumer keeps running. */

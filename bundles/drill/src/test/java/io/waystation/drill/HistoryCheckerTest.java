@@ -148,7 +148,7 @@ class HistoryCheckerTest {
         return new MessageLabel(PRODUCER, sequence);
     }
 
-    private static Place location(long offset) {
-        return new Place("g1", 0, offset);
+    private static MessageLocation location(long offset) {
+        return new MessageLocation("g1", 0, offset);
     }
 }

@@ -48,6 +48,6 @@ class OutageTest {
 
     private static Send send(String group, long startMs, long endMs) {
         return Send.started(new MessageLabel("p", startMs), startMs * MS)
-                .acknowledged(new Place(group, 0, startMs), false, endMs * MS);
+                .acknowledged(new MessageLocation(group, 0, startMs), false, endMs * MS);
     }
 }

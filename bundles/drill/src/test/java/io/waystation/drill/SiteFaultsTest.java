@@ -19,7 +19,7 @@ final class SiteFaultsTest {
 
     private static ObservedMessage observed(long sequence, long offset, long atNs) {
         return new ObservedMessage(
-                new MessageLabel("p", sequence), new Place("g1", 0, offset), atNs);
+                new MessageLabel("p", sequence), new MessageLocation("g1", 0, offset), atNs);
     }
 
     @Test

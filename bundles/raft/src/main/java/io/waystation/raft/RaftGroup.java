@@ -38,13 +38,13 @@ public interface RaftGroup extends AutoCloseable {
      * known to have the log up to the given index. The set is empty unless this member is the
      * leader.
      */
-    Set<NodeId> holding(long index);
+    Set<NodeId> replicatedTo(long index);
 
     /** Returns the current membership; see {@link RaftLog#members}. */
     @Nullable RaftMembers members();
 
     /** Starts a membership change; see {@link RaftLog#changeMembers}. */
-    void change(RaftMembers members);
+    void changeMembers(RaftMembers members);
 
     /**
      * Transfers leadership to the member with the longest log. This member remains the leader if

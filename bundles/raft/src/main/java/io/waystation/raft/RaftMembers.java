@@ -23,7 +23,7 @@ public record RaftMembers(Set<RaftMember> voters, Set<RaftMember> learners) {
     }
 
     /** Returns whether the node has a member in this group. */
-    public boolean include(NodeId node) {
+    public boolean contains(NodeId node) {
         return all().anyMatch(member -> member.node().equals(node));
     }
 

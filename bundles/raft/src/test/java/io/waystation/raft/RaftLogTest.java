@@ -276,7 +276,7 @@ class RaftLogTest {
             write(members, acknowledged, 20);
             members.change(
                     now ->
-                            now.include(fourth.node())
+                            now.contains(fourth.node())
                                     ? now.withVoter(fourth)
                                     : now.withLearner(fourth),
                     now -> now.voters().contains(fourth));
@@ -313,7 +313,7 @@ class RaftLogTest {
                         now -> now.voters().size() == 3);
         members.all().stream()
                 .map(LogMember::id)
-                .filter(node -> !left.include(node))
+                .filter(node -> !left.contains(node))
                 .forEach(members::close);
         return left.voters().stream()
                 .filter(voter -> !voter.equals(staying))
@@ -340,7 +340,7 @@ class RaftLogTest {
 
             members.change(
                     now -> now.without(new RaftMember(partitioned.id(), 0)),
-                    now -> !now.include(partitioned.id()));
+                    now -> !now.contains(partitioned.id()));
             trim(members, acknowledged, partitioned);
             members.close(partitioned.id());
             for (LogMember member : members.all()) {
@@ -350,7 +350,7 @@ class RaftLogTest {
             write(members, acknowledged, 1);
             RaftMembers left = members.change(now -> now, now -> true);
             assertFalse(
-                    left.include(partitioned.id()),
+                    left.contains(partitioned.id()),
                     "the removal was lost with the trimmed log:" + left);
         }
     }

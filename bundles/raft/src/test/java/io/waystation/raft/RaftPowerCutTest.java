@@ -61,7 +61,7 @@ class RaftPowerCutTest {
 
     @BeforeAll
     static void record() throws IOException, InterruptedException {
-        skipReason = StraceLog.whyNot();
+        skipReason = StraceLog.unavailableReason();
         if (!skipReason.isEmpty()) {
             System.out.println("Skipped: no power cuts of Raft groups, because " + skipReason);
             return;

@@ -6,7 +6,7 @@ import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.system.server.ServerSettings.Flush;
 import io.waystation.system.wire.RawConnection;
-import io.waystation.system.wire.RawConnection.Answer;
+import io.waystation.system.wire.RawConnection.Response;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -150,7 +150,7 @@ final class ClientComparison implements Callable<Integer> {
                 "{\"topic\":\"%s\",\"consumerGroup\":\"%s\",\"mode\":\"POP\",\"popShareQueueNum\":0}"
                         .formatted(BACKLOG, group);
         try (RawConnection connection = RawConnection.open(server.brokerAddress())) {
-            Answer answer = connection.call(SET_MESSAGE_REQUEST_MODE, Map.of(), body);
+            Response answer = connection.call(SET_MESSAGE_REQUEST_MODE, Map.of(), body);
             if (answer.code() != 0) {
                 throw new IllegalStateException(answer.toString());
             }

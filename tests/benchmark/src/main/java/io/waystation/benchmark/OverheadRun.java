@@ -34,7 +34,7 @@ final class OverheadRun {
     private static final Duration SLICE = Duration.ofMillis(500);
     private static final byte[] BODY = new byte[SendLoad.BODY_BYTES];
 
-    private final int consolePort = FreePorts.row(1);
+    private final int consolePort = FreePorts.allocate(1);
     private final MessageServer server =
             ServerKind.WAYSTATION.create(
                     ServerSettings.defaults()
@@ -52,12 +52,12 @@ final class OverheadRun {
             server.start();
             measure();
         } finally {
-            Session.delete(server.folder());
+            Session.delete(server.directory());
         }
     }
 
     private void measure() throws Exception {
-        LocalTrust trust = LocalTrust.of(server.folder().resolve("data"));
+        LocalTrust trust = LocalTrust.of(server.directory().resolve("data"));
         try (Waystation plainClient = Waystation.connect(ClientOptions.of(server.nameServer()));
                 Waystation tlsClient =
                         Waystation.connect(

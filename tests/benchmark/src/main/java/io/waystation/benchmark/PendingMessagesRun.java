@@ -81,7 +81,7 @@ final class PendingMessagesRun {
         } finally {
             producer.shutdown();
             server.close();
-            Session.delete(server.folder());
+            Session.delete(server.directory());
         }
     }
 

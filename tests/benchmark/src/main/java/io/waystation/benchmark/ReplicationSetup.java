@@ -65,7 +65,7 @@ enum ReplicationSetup {
     }
 
     private static List<List<String>> dLedger() {
-        int port = FreePorts.row(THREE);
+        int port = FreePorts.allocate(THREE);
         String peers =
                 IntStream.range(0, THREE)
                         .mapToObj(i -> "n" + i + "-127.0.0.1:" + (port + i))
@@ -97,13 +97,13 @@ enum ReplicationSetup {
         return new Running(
                 servers.getFirst().nameServer(),
                 servers.stream().map(server -> server.pids().getLast()).toList(),
-                servers.stream().map(MessageServer::folder).toList(),
+                servers.stream().map(MessageServer::directory).toList(),
                 () -> servers.forEach(MessageServer::close));
     }
 
     private static Running nodes(String strategy, int count, Flush flush)
             throws IOException, InterruptedException {
-        Path directory = ServerKind.WAYSTATION.emptyFolder();
+        Path directory = ServerKind.WAYSTATION.newDirectory();
         String started =
                 cluster(
                         directory,

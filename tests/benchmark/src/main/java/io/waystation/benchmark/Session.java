@@ -83,7 +83,7 @@ final class Session {
         } finally {
             producer.shutdown();
             server.close();
-            delete(server.folder());
+            delete(server.directory());
         }
     }
 

@@ -75,7 +75,7 @@ final class StartRun {
         } finally {
             producer.shutdown();
             server.close();
-            Session.delete(server.folder());
+            Session.delete(server.directory());
         }
     }
 

@@ -5,7 +5,7 @@ import io.waystation.system.server.ProcessCost;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.system.wire.RawConnection;
-import io.waystation.system.wire.RawConnection.Answer;
+import io.waystation.system.wire.RawConnection.Response;
 
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 
@@ -83,7 +83,7 @@ final class TopicsRun {
         } finally {
             producer.shutdown();
             server.close();
-            Session.delete(server.folder());
+            Session.delete(server.directory());
         }
     }
 
@@ -156,7 +156,7 @@ final class TopicsRun {
         }
     }
 
-    private static void check(Answer response) {
+    private static void check(Response response) {
         if (response.code() != SUCCESS) {
             throw new IllegalStateException(response.toString());
         }

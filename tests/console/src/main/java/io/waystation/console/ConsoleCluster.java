@@ -116,14 +116,14 @@ final class ConsoleCluster implements AutoCloseable {
      * Polls a read-only command on the first node until it succeeds, and returns its JSON output.
      */
     JsonNode query(String... command) {
-        return nodes.ask(FIRST, command);
+        return nodes.query(FIRST, command);
     }
 
     /**
      * Polls a read-only command on the given node until it succeeds, and returns its JSON output.
      */
     JsonNode queryAt(String node, String... command) {
-        return nodes.ask(node, command);
+        return nodes.query(node, command);
     }
 
     /** Runs a list command and returns the first row in which the field has the given value. */
@@ -142,7 +142,7 @@ final class ConsoleCluster implements AutoCloseable {
 
     /** Runs a command on the first node and returns its exit code and output. */
     Outcome execute(String... command) {
-        return nodes.tell(FIRST, command);
+        return nodes.execute(FIRST, command);
     }
 
     @Override

@@ -48,7 +48,7 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     private static ConsoleNode start(ServerSettings kind, String... settings) {
-        int port = FreePorts.row(1);
+        int port = FreePorts.allocate(1);
         List<String> all = new ArrayList<>(List.of("console.port=" + port));
         all.addAll(List.of(settings));
         MessageServer server = ServerKind.WAYSTATION.create(kind.with(all));
@@ -58,7 +58,7 @@ final class ConsoleNode implements AutoCloseable {
 
     /** Starts a node with fixed cluster ports, so that peers can reach it again after a restart. */
     static ConsoleNode startReachable(String... jvmFlags) {
-        int port = FreePorts.row(2);
+        int port = FreePorts.allocate(2);
         return start(
                 ServerSettings.defaults().withJvmFlags(jvmFlags),
                 "transport.port=" + port,
@@ -88,7 +88,7 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     Path home() {
-        return server.folder();
+        return server.directory();
     }
 
     /** Stops the node, runs the action, and starts the node again on the same data. */
@@ -162,7 +162,7 @@ final class ConsoleNode implements AutoCloseable {
     private Outcome executeForJson(String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.add("--json");
-        return CommandLine.tell(home(), all.toArray(String[]::new));
+        return CommandLine.runOnNode(home(), all.toArray(String[]::new));
     }
 
     private static JsonNode parse(Outcome outcome) {

@@ -67,7 +67,8 @@ final class ClientUsersTest {
         Path keys = Files.writeString(node.home().resolve("shop.keys"), createUser());
         try (RocketClient anonymous = ClientVersion.V4_9_8.connect(node.nameServer());
                 RocketClient shop =
-                        ClientVersion.V5_5_0.connect(node.nameServer(), Identity.by(keys))) {
+                        ClientVersion.V5_5_0.connect(
+                                node.nameServer(), Identity.withCredentials(keys))) {
             Producer without = anonymous.producer(ProducerOptions.of("old").retries(0));
             Producer with = shop.producer(ProducerOptions.of("new").retries(0));
             assertTrue(without.send(Outgoing.of("orders", "while it is off")).ok());

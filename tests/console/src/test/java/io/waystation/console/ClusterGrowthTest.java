@@ -40,8 +40,9 @@ final class ClusterGrowthTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void growsAndReplacesItsFirstNodeWithoutLoss() throws Exception {
         Browser.assumeInstalled();
-        Prerequisites.require(CommandLine.canRunApart(), "network namespaces are not available");
-        Path directory = ServerKind.WAYSTATION.emptyFolder();
+        Prerequisites.require(
+                CommandLine.supportsNetworkNamespace(), "network namespaces are not available");
+        Path directory = ServerKind.WAYSTATION.newDirectory();
         Path output = directory.resolve("scenario.out");
         Process scenario =
                 new ProcessBuilder(

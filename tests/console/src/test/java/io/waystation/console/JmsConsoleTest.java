@@ -92,7 +92,7 @@ final class JmsConsoleTest {
                 node.run("jms", "purge", "cli", "--yes", "--selector", "JMSPriority = 4")
                         .findValue("messages")
                         .asInt());
-        assertEquals(0, CommandLine.tell(node.home(), "jms", "delete", name, "--yes").code());
+        assertEquals(0, CommandLine.runOnNode(node.home(), "jms", "delete", name, "--yes").code());
         assertFalse(node.query("jms", "list").findValuesAsText("name").contains(name));
     }
 
@@ -190,7 +190,9 @@ final class JmsConsoleTest {
         awaitAttribute("xa", "depth", 1);
         String xid = node.query("jms", "transactions").findValue("xid").asText();
         assertEquals(
-                0, CommandLine.tell(node.home(), "jms", "resolve", xid, "forget", "--yes").code());
+                0,
+                CommandLine.runOnNode(node.home(), "jms", "resolve", xid, "forget", "--yes")
+                        .code());
         assertEquals(0, node.query("jms", "transactions").size());
     }
 

@@ -70,7 +70,7 @@ final class NamedHosts implements AutoCloseable {
     /** Starts nodes and waits until they are ready. */
     void start(List<String> nodes) throws IOException {
         for (String node : nodes) {
-            List<String> command = new ArrayList<>(network.entrance(node));
+            List<String> command = new ArrayList<>(network.commandPrefix(node));
             command.addAll(
                     List.of(
                             Locations.installation().resolve("bin/waystation").toString(),
@@ -111,7 +111,8 @@ final class NamedHosts implements AutoCloseable {
                 .untilAsserted(
                         () -> {
                             Outcome outcome =
-                                    CommandLine.tell(home(node), (command + " --json").split(" "));
+                                    CommandLine.runOnNode(
+                                            home(node), (command + " --json").split(" "));
                             assertTrue(
                                     outcome.code() == 0
                                             && condition.test(

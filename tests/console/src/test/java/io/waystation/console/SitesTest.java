@@ -50,7 +50,7 @@ final class SitesTest {
             value = {"PAIR_SITES", "SWITCH_OVER"})
     void pairsTwoSitesWithATokenAndSwitchesOver(TestInfo test) throws Exception {
         Browser.assumeInstalled();
-        int port = FreePorts.row(2);
+        int port = FreePorts.allocate(2);
         try (ConsoleNode east =
                         ConsoleNode.start("dr.port=" + port, "node.id=e1", "node.zone=shanghai");
                 ConsoleNode west =

@@ -37,7 +37,7 @@ final class TlsConsoleTest {
             browser.click("#activate-ca");
             browser.click("#confirm");
             browser.seeTextGone("#certificates", "next-ca");
-            assertEquals(both, first + CommandLine.tell(node.home(), "tls", "ca").out());
+            assertEquals(both, first + CommandLine.runOnNode(node.home(), "tls", "ca").out());
 
             acceptProposal(browser, node);
         }
@@ -59,7 +59,7 @@ final class TlsConsoleTest {
         browser.seeText("body", "This node requires TLS");
 
         String refusal =
-                CommandLine.runHere(
+                CommandLine.runInProcess(
                                 "group",
                                 "list",
                                 "--timeout=60",

@@ -46,7 +46,7 @@ final class TopologyConsoleTest {
                         StandardOpenOption.APPEND);
             }
             nodes.start();
-            assertEquals(0, nodes.tell("n1", "topic", "create", "orders").code());
+            assertEquals(0, nodes.execute("n1", "topic", "create", "orders").code());
             String nameServers = nodes.cluster().nameServers();
             try (Browser browser = Browser.open(consoleUrl(nodes.home("n1")), "en-US");
                     AcknowledgedMessages messages =
@@ -96,19 +96,20 @@ final class TopologyConsoleTest {
         browser.seeText("#nodes", "Leaving");
         page.press("#nodes", "n2", "#cancel-decommission");
         browser.seeTextGone("#nodes", "Leaving");
-        assertFalse(nodes.ask("n1", "voter", "list").findValuesAsText("wanted").contains("false"));
+        assertFalse(
+                nodes.query("n1", "voter", "list").findValuesAsText("wanted").contains("false"));
 
         page.press("#nodes", "n3", "#decommission");
         page.submit("Remove node n3", "Decommissioning started");
         browser.seeTextGone("#nodes", "n3");
-        nodes.await("n3 is forgotten", () -> nodes.ask("n2", "node", "list").size() == 2);
+        nodes.await("n3 is forgotten", () -> nodes.query("n2", "node", "list").size() == 2);
     }
 
     private static void awaitInSync(ThreeNodes nodes, int replicas) throws Exception {
         nodes.await(
                 replicas + " in sync",
                 () ->
-                        nodes.ask("n1", "broker-group", "list")
+                        nodes.query("n1", "broker-group", "list")
                                 .valueStream()
                                 .allMatch(
                                         group ->

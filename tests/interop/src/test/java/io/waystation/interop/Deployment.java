@@ -37,7 +37,7 @@ final class Deployment implements AutoCloseable {
     private final DefaultMQProducer producer = new DefaultMQProducer("producers");
 
     Deployment(ServerKind kind, int groups) throws Exception {
-        int firstPort = FreePorts.row(groups);
+        int firstPort = FreePorts.allocate(groups);
         String members =
                 IntStream.range(0, groups)
                         .mapToObj(i -> "127.0.0.1:" + (firstPort + i))

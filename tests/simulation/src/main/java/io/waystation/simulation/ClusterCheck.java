@@ -320,7 +320,7 @@ final class ClusterCheck {
         }
         Term term = oracle.log().frame(last).term();
         for (ClusterNode node : nodes) {
-            boolean isElectable = group.hasAll(node.id()) && node.hasDiskOf(group);
+            boolean isElectable = group.hasAllCommitted(node.id()) && node.hasDiskOf(group);
             Violation.unless(
                     !isElectable || term.equals(node.durableTerm(last)),
                     Rule.ELECTABLE_HAS_ALL,

@@ -131,7 +131,7 @@ final class ClusterFaultInjector {
                         .anyMatch(
                                 other ->
                                         other != node
-                                                && group.hasAll(other.id())
+                                                && group.hasAllCommitted(other.id())
                                                 && other.hasDiskOf(group));
     }
 
@@ -146,7 +146,7 @@ final class ClusterFaultInjector {
         if (command instanceof Configure configure && group != null) {
             return nodes.stream()
                     .filter(node -> configure.members().contains(node.id()))
-                    .noneMatch(node -> group.hasAll(node.id()) && node.hasDiskOf(group));
+                    .noneMatch(node -> group.hasAllCommitted(node.id()) && node.hasDiskOf(group));
         }
         return command instanceof AlterInSync alter
                 && group != null

@@ -55,7 +55,7 @@ final class ConsumerState {
     /** Submits a one-way offset update, which has no response. */
     void noteOffset(GroupEngine engine, String group, long queue, long toOffset) {
         recordRequest(offsets, new Key(group, queue), toOffset);
-        engine.noteOffset(group, queue, toOffset);
+        engine.updateOffsetAsync(group, queue, toOffset);
     }
 
     void deleteGroup(GroupEngine engine, String group, boolean forgetsOffsets) {

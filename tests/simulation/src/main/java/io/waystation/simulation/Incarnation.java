@@ -206,7 +206,7 @@ final class Incarnation implements GroupEvents {
     }
 
     @Override
-    public boolean mayAsk(String producerGroup) {
+    public boolean hasProducer(String producerGroup) {
         return environment.clock().monotonicNs() / PRODUCER_PERIOD_NS % 3 < 2;
     }
 

@@ -1,7 +1,7 @@
 package io.waystation.simulation;
 
 import io.waystation.controller.GroupCommand.Elect;
-import io.waystation.controller.Loss;
+import io.waystation.controller.LossEstimate;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -53,7 +53,7 @@ final class LossCheck {
      * Records a loss estimate shown to an operator. The lowest estimate for a version and candidate
      * is checked.
      */
-    void recordEstimate(long version, NodeId candidate, Loss loss) {
+    void recordEstimate(long version, NodeId candidate, LossEstimate loss) {
         estimates.merge(new EstimateKey(version, candidate), loss.messagesMax(), Math::min);
     }
 

@@ -194,7 +194,7 @@ final class Operators {
      */
     private void checkResponse(String author, @Nullable Outcome outcome) {
         boolean isApplied = applied.contains(author);
-        if (outcome instanceof Outcome.Overtaken) {
+        if (outcome instanceof Outcome.Conflict) {
             rejected.add(author);
             if (isApplied) {
                 wrongResponse =
@@ -202,9 +202,10 @@ final class Operators {
                                 Rule.OPERATORS_ARE_TOLD,
                                 author + " got a rejection for an applied change");
             }
-        } else if (outcome instanceof Outcome.Done done
+        } else if (outcome instanceof Outcome.Applied done
                 && !isApplied
-                && done.now().since(0).stream().anyMatch(each -> each.author().equals(author))) {
+                && done.current().since(0).stream()
+                        .anyMatch(each -> each.author().equals(author))) {
             wrongResponse =
                     new Violation(
                             Rule.OPERATORS_ARE_TOLD,
@@ -234,7 +235,8 @@ final class Operators {
      * not drained, and the voters are the configured ones.
      */
     boolean isConfigurationApplied() {
-        Map<String, String> desired = controller.state().configuration().ofGroup(Incarnation.GROUP);
+        Map<String, String> desired =
+                controller.state().configuration().groupOptions(Incarnation.GROUP);
         GroupRecord group = controller.state().group(Incarnation.GROUP);
         NodeId master = group == null ? null : group.master();
         boolean isMasterLegal = group != null && master != null && group.isElectable(master);

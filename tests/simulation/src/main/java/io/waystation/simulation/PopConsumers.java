@@ -99,7 +99,7 @@ final class PopConsumers {
     }
 
     private PopProbe probe(
-            Incarnation incarnation, PopCommand.Wanted request, Consumer<List<Popped>> to) {
+            Incarnation incarnation, PopCommand.Parameters request, Consumer<List<Popped>> to) {
         return new PopProbe(
                 request,
                 oracle,
@@ -114,9 +114,9 @@ final class PopConsumers {
                 });
     }
 
-    private static PopCommand.Wanted popRequest(
+    private static PopCommand.Parameters popRequest(
             String group, String topic, int messages, long invisibleMs, long waitMs) {
-        return new PopCommand.Wanted(
+        return new PopCommand.Parameters(
                 group,
                 topic,
                 retryTopic(group, topic),
@@ -305,7 +305,7 @@ final class PopConsumers {
             int expired = expirations;
             for (int group = 0; group < GROUPS; group++) {
                 for (int topic = 0; topic < topics; topic++) {
-                    PopCommand.Wanted request =
+                    PopCommand.Parameters request =
                             popRequest(
                                     "pop-" + group,
                                     "topic-" + topic,

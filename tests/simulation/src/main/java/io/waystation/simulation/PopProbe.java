@@ -17,7 +17,7 @@ final class PopProbe extends PopCommand {
     private final ReplyTracker.PendingReply reply;
     private final Predicate<Runnable> reader;
     private final Consumer<List<Popped>> onDelivered;
-    private final List<Place> places = new ArrayList<>();
+    private final List<Location> places = new ArrayList<>();
     private final List<Long> numbers = new ArrayList<>();
 
     /** A message delivered to a consumer. */
@@ -30,7 +30,7 @@ final class PopProbe extends PopCommand {
      * @param onDelivered receives the delivered messages
      */
     PopProbe(
-            Wanted request,
+            Parameters request,
             Oracle oracle,
             ReplyTracker replies,
             Predicate<Runnable> reader,
@@ -48,18 +48,18 @@ final class PopProbe extends PopCommand {
     }
 
     @Override
-    protected void take(Place place, int attempts, ByteBuffer message) {
+    protected void addMessage(Location place, int attempts, ByteBuffer message) {
         places.add(place);
         numbers.add(oracle.checkRead(place.offset(), message).number());
     }
 
     @Override
-    protected boolean read(Runnable task) {
+    protected boolean submitRead(Runnable task) {
         return reader.test(task);
     }
 
     @Override
-    protected boolean isGone() {
+    protected boolean isCancelled() {
         return false;
     }
 
@@ -67,21 +67,21 @@ final class PopProbe extends PopCommand {
     public void committed() {
         List<Popped> popped = new ArrayList<>();
         for (int i = 0; i < places.size(); i++) {
-            Place place = places.get(i);
+            Location place = places.get(i);
             PopReceipt receipt =
                     new PopReceipt(
-                            wanted().group(),
+                            parameters().group(),
                             place.topic().queue(place.queueId()),
                             place.offset(),
                             popTimeMs());
-            popped.add(new Popped(receipt, numbers.get(i), wanted().invisibleMs()));
+            popped.add(new Popped(receipt, numbers.get(i), parameters().invisibleMs()));
         }
         onDelivered.accept(popped);
         reply.committed();
     }
 
     @Override
-    protected void nothing(boolean isFull) {
+    protected void completeEmpty(boolean isFull) {
         reply.committed();
         onDelivered.accept(List.of());
     }

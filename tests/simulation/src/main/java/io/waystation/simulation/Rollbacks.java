@@ -72,7 +72,7 @@ final class Rollbacks {
                         .anyMatch(
                                 other ->
                                         other != node
-                                                && group.hasAll(other.id())
+                                                && group.hasAllCommitted(other.id())
                                                 && other.hasDiskOf(group));
     }
 }

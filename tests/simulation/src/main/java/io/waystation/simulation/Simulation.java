@@ -45,7 +45,7 @@ public final class Simulation {
     private final SimulatedOtherMaster otherMaster;
     private Incarnation incarnation;
     private DelayedStrategy strategy;
-    private DelayedStrategy.Chances faultRates = DelayedStrategy.Chances.ROUGH;
+    private DelayedStrategy.FaultRates faultRates = DelayedStrategy.FaultRates.FAULTY;
     private int incarnationCount;
 
     /** The statistics of a run, which show whether it exercised the intended paths. */
@@ -99,7 +99,7 @@ public final class Simulation {
         }
         runWorkload(random.nextInt(COMMANDS_PER_INCARNATION_MAX));
         quiesceAndCheck();
-        faultRates = DelayedStrategy.Chances.CALM;
+        faultRates = DelayedStrategy.FaultRates.STABLE;
         crashAndStart();
         quiesceAndCheck();
         pops.drain(incarnation, loop, Workload.TOPICS);

@@ -2,7 +2,7 @@ package io.waystation.simulation;
 
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.Loss;
+import io.waystation.controller.LossEstimate;
 import io.waystation.controller.ReplicaView;
 import io.waystation.simulation.env.EventLoop;
 
@@ -73,7 +73,7 @@ final class UncleanElections {
             var unused =
                     operatorNode
                             .admin()
-                            .wideView()
+                            .quorumView()
                             .whenComplete((view, failure) -> consider(operatorNode, view));
         }
     }
@@ -82,7 +82,8 @@ final class UncleanElections {
         GroupRecord group = view == null ? null : view.state().group(Incarnation.GROUP);
         if (view == null
                 || group == null
-                || view.replicas().stream().anyMatch(replica -> group.hasAll(replica.node()))) {
+                || view.replicas().stream()
+                        .anyMatch(replica -> group.hasAllCommitted(replica.node()))) {
             return;
         }
         view.replicas().stream()
@@ -107,7 +108,8 @@ final class UncleanElections {
                             losses.recordEstimate(
                                     group.version(),
                                     node.id(),
-                                    Loss.of(group, view.lastWords(), candidate, committed));
+                                    LossEstimate.of(
+                                            group, view.lastReports(), candidate, committed));
                             var unused =
                                     operatorNode
                                             .admin()

@@ -11,8 +11,8 @@ import io.waystation.controller.MasterLease;
 import io.waystation.controller.MasterLease.Moment;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Verdict;
-import io.waystation.controller.protocol.Message.Answer;
-import io.waystation.controller.protocol.Message.Told;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
+import io.waystation.controller.protocol.Message.ReplicaResponse;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.simulation.ClusterSimulation.OperatorActions;
@@ -131,10 +131,10 @@ class ClusterPlantedFaultTest {
         private Term leaseTerm = Term.NONE;
 
         @Override
-        public void onHeartbeatResponse(NodeId voter, Told response, Moment now) {
-            for (Answer answer : response.answers()) {
-                if (answer.confirmedIn() != null) {
-                    confirmed(answer.confirmedIn(), response.number(), voter, now);
+        public void onHeartbeatResponse(NodeId voter, HeartbeatResponse response, Moment now) {
+            for (ReplicaResponse answer : response.replicas()) {
+                if (answer.confirmedTerm() != null) {
+                    confirmed(answer.confirmedTerm(), response.number(), voter, now);
                 }
             }
         }
@@ -148,7 +148,7 @@ class ClusterPlantedFaultTest {
             Set<NodeId> voters = confirmed.computeIfAbsent(heartbeat, key -> new HashSet<>());
             voters.add(voter);
             if (voters.size() > VOTERS.size() / 2) {
-                lease.send(heartbeat, now, Long.MAX_VALUE);
+                lease.recordHeartbeat(heartbeat, now, Long.MAX_VALUE);
                 voters.forEach(each -> lease.confirm(heartbeat, each));
             }
         }
@@ -196,8 +196,8 @@ class ClusterPlantedFaultTest {
                         group.registrations(),
                         group.uncleanCandidate(),
                         group.options(),
-                        group.era(),
-                        group.reach()));
+                        group.strategyEpoch(),
+                        group.reservedPositions()));
         return new ControllerState.Outcome(
                 Verdict.CONFIRMED,
                 new ControllerState(
@@ -271,7 +271,7 @@ class ClusterPlantedFaultTest {
                         return state.apply(
                                 command instanceof ReplaceConfiguration replace
                                         ? new ReplaceConfiguration(
-                                                replace.request(),
+                                                replace.requestId(),
                                                 replace.author(),
                                                 replace.timeMs(),
                                                 state.configuration().revision(),

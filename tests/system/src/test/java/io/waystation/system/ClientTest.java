@@ -117,7 +117,7 @@ public abstract class ClientTest {
      * cannot hide a loss on the server.
      */
     protected final void killServer() {
-        server().settle();
+        server().awaitOffsetsPersisted();
         closeClients();
         killServerUnderClients();
     }

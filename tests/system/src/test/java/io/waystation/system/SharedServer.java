@@ -21,7 +21,7 @@ final class SharedServer {
         MessageServer running = shared;
         if (running == null) {
             running = ServerKind.chosen().create(ServerSettings.defaults().withoutConsole());
-            TestData.keep(running.folder());
+            TestData.keep(running.directory());
             running.start();
             shared = running;
         }

@@ -65,7 +65,7 @@ public final class CurrentUser {
 
     /** Sets the cookie that signs this browser in again automatically after the node restarts. */
     static void setResumeCookie() {
-        Cookie cookie = new Cookie(RESUME_COOKIE, operator().returnTicket());
+        Cookie cookie = new Cookie(RESUME_COOKIE, operator().issueResumeToken());
         cookie.setPath("/");
         cookie.setHttpOnly(true);
         cookie.setSecure(VaadinRequest.getCurrent().isSecure());
@@ -87,7 +87,7 @@ public final class CurrentUser {
                 .findFirst()
                 .flatMap(
                         cookie ->
-                                management.comeBack(
+                                management.resumeSession(
                                         cookie.getValue(), event.getRequest().getRemoteAddr()))
                 .ifPresent(operator -> event.getSession().setAttribute(Operator.class, operator));
     }

@@ -106,7 +106,7 @@ public final class GroupEngine {
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
         topics =
                 new TopicWriter(
-                        setup.topics(), overlay, pipeline, offsets, limits, events::mayMake);
+                        setup.topics(), overlay, pipeline, offsets, limits, events::mayCreateTopic);
         sends =
                 new SendWriter(
                         overlay,
@@ -211,7 +211,7 @@ public final class GroupEngine {
      * Commits a consumer offset asynchronously. The offset is written in a batch a few milliseconds
      * later, and can be lost if the process or the mastership ends first.
      */
-    public void noteOffset(String group, long queue, long toOffset) {
+    public void updateOffsetAsync(String group, long queue, long toOffset) {
         offsets.updateAsync(group, queue, toOffset);
     }
 
@@ -420,7 +420,7 @@ public final class GroupEngine {
         if (!state.topicsChanged().isEmpty() || !state.topicsDeleted().isEmpty()) {
             events.onTopics(state.topicsChanged(), state.topicsDeleted());
         }
-        long[] queues = pipeline.applied(record, events::onAnswers);
+        long[] queues = pipeline.applied(record, events::runResponses);
         arrivals.notifyQueues(record, queues);
     }
 
@@ -486,7 +486,7 @@ public final class GroupEngine {
 
         @Override
         public void acknowledged(long position) {
-            pipeline.acknowledged(position, events::onAnswers);
+            pipeline.acknowledged(position, events::runResponses);
         }
 
         @Override

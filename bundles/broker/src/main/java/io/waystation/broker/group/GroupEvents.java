@@ -42,7 +42,7 @@ public interface GroupEvents {
      * Runs a task that completes all commands of one batch. The task must be run before this method
      * returns; an override can use it to batch the responses.
      */
-    default void onAnswers(Runnable responses) {
+    default void runResponses(Runnable responses) {
         responses.run();
     }
 
@@ -66,7 +66,7 @@ public interface GroupEvents {
      * Returns whether a send may automatically create a topic in this group. It may not if an
      * operator has assigned the topic to other groups.
      */
-    default boolean mayMake(String topic) {
+    default boolean mayCreateTopic(String topic) {
         return true;
     }
 
@@ -74,7 +74,7 @@ public interface GroupEvents {
      * Returns whether a producer of the given group is connected and can receive transaction
      * checks.
      */
-    boolean mayAsk(String producerGroup);
+    boolean hasProducer(String producerGroup);
 
     /** Called when a transaction check must be sent to a producer. */
     void onTransactionCheck(TransactionCheck check);
@@ -96,7 +96,7 @@ public interface GroupEvents {
     void onTrimHeld(long copiedBytes);
 
     /** Called on the master, at a limited rate, when retention has deleted messages. */
-    default void onTrimmed(Trimmed trimmed) {
+    default void onTrimmed(TrimSummary trimmed) {
         // Only hosts that report to operators need this event.
     }
 

@@ -40,18 +40,18 @@ public record GroupSetup(
     /**
      * The rules for automatic creation and the message size limit.
      *
-     * @param isMadeOnFirstSend whether a send to a missing topic creates it
+     * @param createsTopics whether a send to a missing topic creates it
      * @param queues the maximum number of queues of such a topic, 1 to {@link
      *     TopicSettings#QUEUES_MAX}
      * @param createsGroups whether a consumer group is created automatically for its first member
      * @param bodyBytesMax the maximum body size of a message or a batch
      */
     public record Topics(
-            boolean isMadeOnFirstSend, int queues, boolean createsGroups, int bodyBytesMax) {
+            boolean createsTopics, int queues, boolean createsGroups, int bodyBytesMax) {
 
         /** Uses the defaults for consumer groups and message size. */
-        public Topics(boolean isMadeOnFirstSend, int queues) {
-            this(isMadeOnFirstSend, queues, true, MessageLimits.BODY_BYTES_DEFAULT);
+        public Topics(boolean createsTopics, int queues) {
+            this(createsTopics, queues, true, MessageLimits.BODY_BYTES_DEFAULT);
         }
 
         /**

@@ -119,7 +119,7 @@ public final class GroupView {
      * Returns the number of scheduled and half messages for a topic, or -1 if the group has too
      * many to count. Reads the messages, possibly from disk.
      */
-    public long waiting(String topic) {
+    public long pendingCount(String topic) {
         return PendingMessageScanner.count(store, topic);
     }
 

@@ -253,7 +253,7 @@ public final class PendingWriter {
             return content.length();
         }
         String producerGroup = message.producerGroup();
-        boolean hasProducer = events.mayAsk(producerGroup);
+        boolean hasProducer = events.hasProducer(producerGroup);
         DueEntry end = new DueEntry(content.storeTimeMs() + rules.ageMsMax(), due.position());
         if (!hasProducer && parked.add(producerGroup, end)) {
             state.halves().remove(due);
@@ -283,7 +283,8 @@ public final class PendingWriter {
      */
     private void resumeParked() {
         long nowMs = clockGuard.poll();
-        for (DueEntry end : parked.takeReady(events::mayAsk, clockGuard.isPaused() ? 0 : nowMs)) {
+        for (DueEntry end :
+                parked.takeReady(events::hasProducer, clockGuard.isPaused() ? 0 : nowMs)) {
             IndexEntry half = state.at(end.position());
             if (half != null) {
                 state.halves().add(half.due());

@@ -162,7 +162,7 @@ final class PopAttempt {
      * Reads a range, possibly from disk. An exception is not thrown but saved for {@link #failure}.
      */
     void read(GroupStore store, Range range) {
-        if (messages == 0 && !poll.command().hasRoom()) {
+        if (messages == 0 && !poll.command().hasResponseMemory()) {
             isCongested = true;
             return;
         }
@@ -202,8 +202,8 @@ final class PopAttempt {
 
     private boolean accepts(Source source, ByteBuffer message) {
         return source.isRetry
-                ? poll.command().wantsRetry(source.topic.name(), message)
-                : poll.command().wants(message);
+                ? poll.command().acceptsRetry(source.topic.name(), message)
+                : poll.command().accepts(message);
     }
 
     private void readRedeliveries(QueueIndex queue, Range range) {
@@ -230,21 +230,21 @@ final class PopAttempt {
     }
 
     private QueueIndex.Limits limits(int scannedMax) {
-        PopCommand.Wanted parameters = poll.command().wanted();
+        PopCommand.Parameters parameters = poll.command().parameters();
         return new QueueIndex.Limits(
                 parameters.messagesMax() - messages, parameters.bytesMax() - bytes, scannedMax);
     }
 
     private boolean isFull() {
-        PopCommand.Wanted parameters = poll.command().wanted();
+        PopCommand.Parameters parameters = poll.command().parameters();
         return messages >= parameters.messagesMax() || bytes >= parameters.bytesMax();
     }
 
     private void addMessage(Source source, long offset, int attempts, ByteBuffer message) {
         messages++;
         bytes += message.remaining();
-        PopCommand.Place location =
-                new PopCommand.Place(source.topic, source.isRetry, source.queueId, offset);
-        poll.command().take(location, attempts, message);
+        PopCommand.Location location =
+                new PopCommand.Location(source.topic, source.isRetry, source.queueId, offset);
+        poll.command().addMessage(location, attempts, message);
     }
 }

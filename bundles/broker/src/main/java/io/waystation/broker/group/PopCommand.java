@@ -5,7 +5,7 @@ import java.util.function.IntPredicate;
 
 /**
  * A POP request. The caller subclasses it and first receives the messages, then exactly one call to
- * {@link #committed} (the messages now belong to this consumer), {@link #nothing} or {@link
+ * {@link #committed} (the messages now belong to this consumer), {@link #completeEmpty} or {@link
  * #refused}.
  *
  * <p>Only ordered POP always commits the delivery before responding. Otherwise the log entry
@@ -13,10 +13,10 @@ import java.util.function.IntPredicate;
  * messages and rejects their old receipts.
  */
 public abstract class PopCommand implements Completion {
-    /** The value of {@link Wanted#queueId} that selects any queue of the topic. */
+    /** The value of {@link Parameters#queueId} that selects any queue of the topic. */
     public static final int ANY_QUEUE = -1;
 
-    private final Wanted wanted;
+    private final Parameters parameters;
     private long popTimeMs;
     private long remaining;
 
@@ -35,7 +35,7 @@ public abstract class PopCommand implements Completion {
      *     settled
      * @param waitMs the long-polling timeout
      */
-    public record Wanted(
+    public record Parameters(
             String group,
             String topic,
             String retryTopic,
@@ -48,14 +48,14 @@ public abstract class PopCommand implements Completion {
             long waitMs) {}
 
     /** The location of a delivered message. */
-    public record Place(TopicSettings topic, boolean isRetry, int queueId, long offset) {}
+    public record Location(TopicSettings topic, boolean isRetry, int queueId, long offset) {}
 
-    protected PopCommand(Wanted wanted) {
-        this.wanted = wanted;
+    protected PopCommand(Parameters parameters) {
+        this.parameters = parameters;
     }
 
-    public final Wanted wanted() {
-        return wanted;
+    public final Parameters parameters() {
+        return parameters;
     }
 
     /** Returns the POP time in the receipts, once the command has completed. */
@@ -86,9 +86,9 @@ public abstract class PopCommand implements Completion {
 
     /**
      * Returns whether a message from a retry topic is to be delivered. Called on the same thread as
-     * {@link #take}.
+     * {@link #addMessage}.
      */
-    protected boolean wantsRetry(String retryTopic, ByteBuffer message) {
+    protected boolean acceptsRetry(String retryTopic, ByteBuffer message) {
         return true;
     }
 
@@ -97,33 +97,33 @@ public abstract class PopCommand implements Completion {
 
     /**
      * Returns whether a message that passed the tag filter is to be delivered. Called on the same
-     * thread as {@link #take}.
+     * thread as {@link #addMessage}.
      */
-    protected boolean wants(ByteBuffer message) {
+    protected boolean accepts(ByteBuffer message) {
         return true;
     }
 
     /**
      * Adds a message to the response. Called on the group's executor, or within a task passed to
-     * {@link #read}.
+     * {@link #submitRead}.
      *
      * @param attempts the number of earlier deliveries of the message, in ordered POP
      * @param message valid only until this method returns
      */
-    protected abstract void take(Place location, int attempts, ByteBuffer message);
+    protected abstract void addMessage(Location location, int attempts, ByteBuffer message);
 
     /**
      * Runs a task that may block on the disk on another thread.
      *
      * @return false if too many reads are queued, in which case the task will not run
      */
-    protected abstract boolean read(Runnable task);
+    protected abstract boolean submitRead(Runnable task);
 
     /**
      * Returns whether there is memory for a response now. Called on the same thread as {@link
-     * #take}.
+     * #addMessage}.
      */
-    protected boolean hasRoom() {
+    protected boolean hasResponseMemory() {
         return true;
     }
 
@@ -132,7 +132,7 @@ public abstract class PopCommand implements Completion {
      *
      * @return false if the task will not run
      */
-    protected boolean whenRoom(Runnable task) {
+    protected boolean whenMemoryAvailable(Runnable task) {
         return false;
     }
 
@@ -140,7 +140,7 @@ public abstract class PopCommand implements Completion {
      * Returns whether the request is obsolete, because its client has disconnected or may no longer
      * consume the messages.
      */
-    protected abstract boolean isGone();
+    protected abstract boolean isCancelled();
 
     /**
      * Completes the request without messages.
@@ -148,7 +148,7 @@ public abstract class PopCommand implements Completion {
      * @param isFull true if the limit on open deliveries or on waiting polls was reached; false if
      *     no message arrived in time
      */
-    protected abstract void nothing(boolean isFull);
+    protected abstract void completeEmpty(boolean isFull);
 
     final void setResult(long timeMs, long remainingMessages) {
         popTimeMs = timeMs;

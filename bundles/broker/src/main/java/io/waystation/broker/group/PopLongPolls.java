@@ -43,7 +43,7 @@ final class PopLongPolls {
         }
 
         static Key of(PopCommand command) {
-            PopCommand.Wanted parameters = command.wanted();
+            PopCommand.Parameters parameters = command.parameters();
             return new Key(
                     parameters.group(),
                     parameters.topic(),
@@ -67,7 +67,7 @@ final class PopLongPolls {
 
     /** Creates the poll for a newly received command, with a deadline counted from now. */
     Poll newPoll(PopCommand command) {
-        long waitNs = TimeUnit.MILLISECONDS.toNanos(command.wanted().waitMs());
+        long waitNs = TimeUnit.MILLISECONDS.toNanos(command.parameters().waitMs());
         return new Poll(command, clock.monotonicNs() + waitNs);
     }
 
@@ -125,7 +125,7 @@ final class PopLongPolls {
             List<PopCommand> ended = new ArrayList<>();
             for (Iterator<Poll> each = polls.iterator(); each.hasNext(); ) {
                 Poll poll = each.next();
-                if (poll.deadlineNs - now <= 0 || poll.command.isGone()) {
+                if (poll.deadlineNs - now <= 0 || poll.command.isCancelled()) {
                     each.remove();
                     ended.add(poll.command);
                 }

@@ -104,7 +104,7 @@ final class PopReader {
             Consumer<PopExpired> expired) {}
 
     void pop(PopCommand command) {
-        if (command.wanted().isOrdered()) {
+        if (command.parameters().isOrdered()) {
             // Write queued acknowledgements first, because they determine which messages come next.
             writeAcknowledgements.run();
         }
@@ -144,7 +144,7 @@ final class PopReader {
 
     /** Completes the polls that have timed out or are cancelled, without messages. */
     void expirePolls() {
-        polls.expire(command -> command.nothing(false));
+        polls.expire(command -> command.completeEmpty(false));
     }
 
     /** Refuses all waiting polls and releases all claims when mastership ends. */
@@ -168,8 +168,8 @@ final class PopReader {
         woken.clear();
         for (PopLongPolls.Key pollKey : pollKeys) {
             PopLongPolls.Poll poll = polls.take(pollKey);
-            while (poll != null && poll.command().isGone()) {
-                poll.command().nothing(false);
+            while (poll != null && poll.command().isCancelled()) {
+                poll.command().completeEmpty(false);
                 poll = polls.take(pollKey);
             }
             if (poll != null) {
@@ -183,17 +183,17 @@ final class PopReader {
 
     private void attempt(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();
-        TopicSettings topic = state.topic(command.wanted().topic());
+        TopicSettings topic = state.topic(command.parameters().topic());
         if (topic == null) {
             command.refused(
                     new Refusal(
                             Reason.TOPIC_UNKNOWN,
-                            "topic " + command.wanted().topic() + " does not exist"));
+                            "topic " + command.parameters().topic() + " does not exist"));
         } else if (pipeline.isFull()) {
             command.refused(busy("too many uncommitted writes"));
         } else {
             PopAttempt attempt =
-                    new PopAttempt(poll, clock.monotonicNs(), sources(command.wanted(), topic));
+                    new PopAttempt(poll, clock.monotonicNs(), sources(command.parameters(), topic));
             if (command.isNotification()) {
                 notifyOrPark(attempt);
             } else {
@@ -211,7 +211,7 @@ final class PopReader {
         }
     }
 
-    private List<Source> sources(PopCommand.Wanted parameters, TopicSettings topic) {
+    private List<Source> sources(PopCommand.Parameters parameters, TopicSettings topic) {
         List<Source> own = sources(parameters.group(), topic, false);
         if (parameters.queueId() != PopCommand.ANY_QUEUE) {
             own.removeIf(source -> source.queueId() != parameters.queueId());
@@ -268,7 +268,7 @@ final class PopReader {
     private void readAsync(PopAttempt attempt, Range range) {
         PopCommand command = attempt.poll().command();
         boolean isSubmitted =
-                command.read(
+                command.submitRead(
                         () -> {
                             attempt.read(store, range);
                             dispatcher.post(() -> resumeAfterRead(attempt), command::refused);
@@ -310,7 +310,7 @@ final class PopReader {
             return Range.empty(source, next);
         }
         long from = Math.max(groupOffset == null ? 0 : groupOffset, queue.minOffset());
-        if (attempt.poll().command().wanted().isOrdered()) {
+        if (attempt.poll().command().parameters().isOrdered()) {
             PopQueue popQueue = state.pops().find(source.key());
             if (overlay.hasUnappliedPop(source.key())) {
                 return null;
@@ -368,7 +368,7 @@ final class PopReader {
     }
 
     private boolean startsAtFirstMessage(PopAttempt attempt, Source source, QueueIndex queue) {
-        if (source.isRetry() || attempt.poll().command().wanted().isFromFirst()) {
+        if (source.isRetry() || attempt.poll().command().parameters().isFromFirst()) {
             return true;
         }
         // For an empty queue, record the start offset now: the queue may no longer be young at the
@@ -405,7 +405,8 @@ final class PopReader {
      */
     private void defer(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();
-        if (!command.whenRoom(() -> dispatcher.post(() -> attempt(poll), command::refused))) {
+        if (!command.whenMemoryAvailable(
+                () -> dispatcher.post(() -> attempt(poll), command::refused))) {
             command.refused(busy("too many responses wait to be read"));
         }
         wake(List.of(PopLongPolls.Key.of(command)));
@@ -413,13 +414,13 @@ final class PopReader {
 
     private void park(PopAttempt attempt) {
         if (attempt.isAtLimit() || !polls.park(attempt.poll())) {
-            attempt.poll().command().nothing(attempt.isAtLimit() || polls.isFull());
+            attempt.poll().command().completeEmpty(attempt.isAtLimit() || polls.isFull());
         }
     }
 
     private void write(PopAttempt attempt) {
         PopCommand command = attempt.poll().command();
-        PopCommand.Wanted parameters = command.wanted();
+        PopCommand.Parameters parameters = command.parameters();
         PopCodec.DeliveryAttributes attributes =
                 new PopCodec.DeliveryAttributes(
                         parameters.group(),

@@ -2,7 +2,7 @@ package io.waystation.broker.group;
 
 import static io.waystation.broker.group.RetentionLimits.NO_TRIM;
 
-import io.waystation.broker.group.Trimmed.Cause;
+import io.waystation.broker.group.TrimSummary.Cause;
 import io.waystation.broker.group.retention.ClockGuard;
 import io.waystation.broker.group.retention.RetentionAlarms;
 import io.waystation.broker.group.retention.RetentionCheckpoint;

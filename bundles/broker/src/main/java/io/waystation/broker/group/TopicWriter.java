@@ -92,7 +92,7 @@ final class TopicWriter {
         if (Names.isRetry(name) || Names.isDeadLetter(name) || name.equals(Names.TRACE_TOPIC)) {
             return internal(name);
         }
-        if (!rules.isMadeOnFirstSend() || !mayCreateTopic.test(name)) {
+        if (!rules.createsTopics() || !mayCreateTopic.test(name)) {
             return null;
         }
         int queues = Math.clamp(requestedQueues, 1, rules.queues());

@@ -1,6 +1,6 @@
 package io.waystation.broker.group;
 
-import io.waystation.broker.group.Trimmed.Cause;
+import io.waystation.broker.group.TrimSummary.Cause;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
@@ -78,7 +78,7 @@ final class TrimReporter {
         if (causes.isEmpty() || !isDue) {
             return;
         }
-        events.onTrimmed(new Trimmed(bytes, store.finder().earliestStoreTimeMs(), causes));
+        events.onTrimmed(new TrimSummary(bytes, store.finder().earliestStoreTimeMs(), causes));
         reportedNs = now;
         reportedCauses.clear();
         reportedCauses.addAll(causes);

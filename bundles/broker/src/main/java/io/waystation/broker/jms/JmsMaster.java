@@ -77,7 +77,7 @@ final class JmsMaster {
                         payloads,
                         clock,
                         engine.retentionControl()::isClockSuspect,
-                        setup.topics().isMadeOnFirstSend());
+                        setup.topics().createsTopics());
         String cluster =
                 environment.features().clusterId().map(Object::toString).orElse(setup.cluster());
         clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);

@@ -49,7 +49,7 @@ final class AutomaticTopics {
         executor.schedule(TICK_NS, this::poll);
         Map<String, TopicRoute> desired = context.routes().automaticTopics();
         boolean isEnabled =
-                context.options().topics().isMadeOnFirstSend() && context.engine().isMaster();
+                context.options().topics().createsTopics() && context.engine().isMaster();
         if (!isEnabled) {
             lastSynced = Map.of();
         } else if (desired != lastSynced) {

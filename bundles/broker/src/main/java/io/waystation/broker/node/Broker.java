@@ -7,7 +7,7 @@ import io.waystation.broker.group.GroupStatus;
 import io.waystation.broker.group.PopExpired;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
-import io.waystation.broker.group.Trimmed;
+import io.waystation.broker.group.TrimSummary;
 import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.SetAside;
@@ -407,7 +407,7 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
-        public void onAnswers(Runnable answers) {
+        public void runResponses(Runnable answers) {
             IoThreads.together(answers);
         }
 
@@ -430,12 +430,12 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
-        public boolean mayMake(String topic) {
+        public boolean mayCreateTopic(String topic) {
             return automaticTopics.mayAutoCreate(topic);
         }
 
         @Override
-        public boolean mayAsk(String producerGroup) {
+        public boolean hasProducer(String producerGroup) {
             return services.sessions().producer(producerGroup) != null;
         }
 
@@ -459,7 +459,7 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
-        public void onTrimmed(Trimmed trimmed) {
+        public void onTrimmed(TrimSummary trimmed) {
             LOG.info(
                     "Group {}: {} bytes of the log are deleted, {}, because of {}",
                     options.group(),

@@ -4,7 +4,7 @@ import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.ReplicaControl;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
-import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.broker.replica.Rebuilds;
 import io.waystation.broker.replica.ReplicaDirectory;
@@ -34,7 +34,7 @@ final class ReplicaResources implements AutoCloseable {
     private final BrokerOptions options;
     private final MastershipProvider controllers;
     private final ReplicaDirectory directory;
-    private final QuarantineFolder quarantine;
+    private final QuarantineDirectory quarantine;
     private final NodeChannel channel;
     private final MessageLog log;
     private final StoreCopies copies;
@@ -61,8 +61,8 @@ final class ReplicaResources implements AutoCloseable {
         this.directory =
                 new ReplicaDirectory(options.directory(), options.replicas().forcesToDevice());
         this.quarantine =
-                new QuarantineFolder(
-                                options.directory().resolve(QuarantineFolder.NAME),
+                new QuarantineDirectory(
+                                options.directory().resolve(QuarantineDirectory.NAME),
                                 options.replicas().quarantineBytesMax())
                         .reportingTo(engine.alarms());
         this.channel =

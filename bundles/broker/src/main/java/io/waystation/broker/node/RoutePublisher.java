@@ -81,7 +81,7 @@ public final class RoutePublisher {
         term = newTerm;
         isMaster = true;
         List<TopicRoute> topics = new ArrayList<>();
-        if (options.topics().isMadeOnFirstSend()) {
+        if (options.topics().createsTopics()) {
             topics.add(template());
         }
         topics.add(systemTopic(Names.TRACE_TOPIC));

@@ -15,7 +15,7 @@ import io.waystation.wire.net.RequestHandler;
 public record SiteFilter(SiteFence fence, BrokerRequests next) implements RequestHandler {
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) {
-        String refusal = fence.readObstacle();
+        String refusal = fence.readRefusal();
         if (refusal == null || isServedEverywhere(request.code())) {
             next.handle(channel, request);
         } else {

@@ -95,7 +95,7 @@ public record BrokerOptions(
         /** The broker id that identifies the master to clients. */
         public static final long MASTER_ID = 0;
 
-        public static final Replicas ALONE =
+        public static final Replicas STANDALONE =
                 new Replicas(List.of(), 1, GroupOptions.DEFAULT, 0, true);
 
         public Replicas {

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class IncomingStore {
     private static final String NAME = "incoming";
     private static final String DISK = "disk";
-    private static final Set<String> KEPT = Set.of(NAME, QuarantineFolder.NAME);
+    private static final Set<String> KEPT = Set.of(NAME, QuarantineDirectory.NAME);
 
     /** The free space required in addition to the copy, for the new store's journal. */
     private static final long RESERVE_BYTES = 64L << 20;
@@ -106,10 +106,11 @@ final class IncomingStore {
                             + Math.max(0, room)
                             + " are free: free some disk space, for example with 'waystation"
                             + " quarantine remove'";
-            QuarantineFolder.raiseFull(alarms, DISK, "The replica cannot be rebuilt: " + problem);
+            QuarantineDirectory.raiseFull(
+                    alarms, DISK, "The replica cannot be rebuilt: " + problem);
             throw new IOException(problem);
         }
-        alarms.clear(QuarantineFolder.FULL_ALARM, DISK);
+        alarms.clear(QuarantineDirectory.FULL_ALARM, DISK);
         for (StoreFile file : files) {
             Path path = path(file);
             Path parent = path.getParent();

@@ -98,7 +98,7 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
             GroupName group,
             Path store,
             @Nullable Path retainedIn) {
-        for (Path file : RetainedStores.children(store.resolve(QuarantineFolder.NAME))) {
+        for (Path file : RetainedStores.children(store.resolve(QuarantineDirectory.NAME))) {
             String name = String.valueOf(file.getFileName());
             if (name.endsWith(QuarantinedTail.SUFFIX)) {
                 String id =

@@ -156,7 +156,7 @@ public final class RetainedStores {
 
     private static boolean holdsStore(RetainedStore store) {
         return children(store.directory()).stream()
-                .anyMatch(part -> !part.endsWith(QuarantineFolder.NAME));
+                .anyMatch(part -> !part.endsWith(QuarantineDirectory.NAME));
     }
 
     /**
@@ -166,7 +166,7 @@ public final class RetainedStores {
     public void remove(RetainedStore store) {
         try {
             for (Path part : children(store.directory())) {
-                if (!part.endsWith(QuarantineFolder.NAME)) {
+                if (!part.endsWith(QuarantineDirectory.NAME)) {
                     deleteTree(part);
                 }
             }
@@ -200,7 +200,7 @@ public final class RetainedStores {
 
     /** Deletes the directory of a removed store if no quarantined tail is left in it. */
     static void prune(Path directory) throws IOException {
-        Path tails = directory.resolve(QuarantineFolder.NAME);
+        Path tails = directory.resolve(QuarantineDirectory.NAME);
         if (children(directory).stream().allMatch(tails::equals)
                 && children(tails).stream()
                         .noneMatch(file -> file.toString().endsWith(QuarantinedTail.SUFFIX))) {

@@ -99,8 +99,8 @@ public final class StoreCopies implements AutoCloseable {
         try (GroupStore old = stores.open(group, oldDirectory);
                 GroupStore copy = stores.open(group, directory)) {
             long lastIndex =
-                    QuarantineFolder.lastIndexOutside(
-                            directory.resolve(QuarantineFolder.NAME), old.log());
+                    QuarantineDirectory.lastIndexOutside(
+                            directory.resolve(QuarantineDirectory.NAME), old.log());
             return PrefixProof.holds(old, lastIndex, copy);
         } catch (WaystationException e) {
             LOG.warn(

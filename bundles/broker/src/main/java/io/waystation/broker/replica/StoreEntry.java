@@ -110,7 +110,7 @@ final class StoreEntry implements QuarantineEntry {
             return path.toFile().length();
         }
         return RetainedStores.children(path).stream()
-                .filter(part -> !part.endsWith(QuarantineFolder.NAME))
+                .filter(part -> !part.endsWith(QuarantineDirectory.NAME))
                 .mapToLong(StoreEntry::size)
                 .sum();
     }

@@ -31,7 +31,7 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
 
     @Override
     public boolean isUnacknowledged() {
-        return Files.exists(QuarantineFolder.unacknowledgedMarker(file));
+        return Files.exists(QuarantineDirectory.unacknowledgedMarker(file));
     }
 
     @Override
@@ -109,7 +109,7 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
 
     @Override
     public void remove() throws IOException {
-        Files.deleteIfExists(QuarantineFolder.unacknowledgedMarker(file));
+        Files.deleteIfExists(QuarantineDirectory.unacknowledgedMarker(file));
         Files.deleteIfExists(file);
         Files.deleteIfExists(TailRecords.contextFile(file));
         if (retainedIn != null) {

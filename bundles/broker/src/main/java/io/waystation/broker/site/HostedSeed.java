@@ -3,7 +3,7 @@ package io.waystation.broker.site;
 import io.waystation.broker.group.lineage.StoreLineage;
 import io.waystation.broker.group.site.SiteEntry;
 import io.waystation.broker.group.site.SiteState;
-import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.RetainedStore;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.spi.Check;
@@ -34,7 +34,7 @@ final class HostedSeed implements MirrorSeed {
     private final SeedDirectory directory;
     private final GroupStoreProvider stores;
     private final HostedSite.Host host;
-    private final QuarantineFolder quarantine;
+    private final QuarantineDirectory quarantine;
     private volatile SeedDirectory.Marker marker;
 
     HostedSeed(
@@ -49,8 +49,8 @@ final class HostedSeed implements MirrorSeed {
         this.stores = stores;
         this.host = host;
         this.quarantine =
-                new QuarantineFolder(
-                        options.directory().resolve(QuarantineFolder.NAME),
+                new QuarantineDirectory(
+                        options.directory().resolve(QuarantineDirectory.NAME),
                         options.quarantineBytesMax());
         this.marker = directory.readMarker();
     }

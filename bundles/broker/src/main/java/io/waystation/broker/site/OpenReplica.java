@@ -52,7 +52,7 @@ public record OpenReplica(GroupEngine engine, GroupStore store, String address) 
             epoch = state().epoch();
             role = gate.fence().role();
         } while (!epoch.equals(state().epoch()));
-        String obstacle = gate.obstacle();
+        String obstacle = gate.unwritableReason();
         return new SiteStatus(
                 role, epoch, state().point(), gate.isMaster(), obstacle, address, featureLevel);
     }

@@ -1,6 +1,6 @@
 package io.waystation.broker.site;
 
-import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -32,7 +32,7 @@ final class SeedDirectory {
      * recognizes the replica and the quarantine is preserved.
      */
     private static final List<String> CARRIED_OVER =
-            List.of("replica-id", "stopped", QuarantineFolder.NAME);
+            List.of("replica-id", "stopped", QuarantineDirectory.NAME);
 
     private final Path store;
     private final Path root;

@@ -62,7 +62,7 @@ final class GroupFixture implements GroupEvents {
     final List<TransactionCheck> checks = new ArrayList<>();
 
     private @Nullable ReplicaListener listener;
-    private final List<Trimmed> trims = new ArrayList<>();
+    private final List<TrimSummary> trims = new ArrayList<>();
     private DiskUsage disk = DiskUsage.UNLIMITED;
 
     GroupFixture() {
@@ -267,8 +267,8 @@ final class GroupFixture implements GroupEvents {
         return taken;
     }
 
-    List<Trimmed> takeTrimmed() {
-        List<Trimmed> taken = List.copyOf(trims);
+    List<TrimSummary> takeTrimmed() {
+        List<TrimSummary> taken = List.copyOf(trims);
         trims.clear();
         return taken;
     }
@@ -327,7 +327,7 @@ final class GroupFixture implements GroupEvents {
     }
 
     @Override
-    public boolean mayAsk(String producerGroup) {
+    public boolean hasProducer(String producerGroup) {
         return producers.contains(producerGroup);
     }
 
@@ -348,7 +348,7 @@ final class GroupFixture implements GroupEvents {
     }
 
     @Override
-    public void onTrimmed(Trimmed trimmed) {
+    public void onTrimmed(TrimSummary trimmed) {
         trims.add(trimmed);
     }
 

@@ -38,8 +38,8 @@ final class OffsetWriterTest {
         group.started();
         long before = group.store.log().bounds().lastIndex();
         for (int i = 1; i <= 10; i++) {
-            group.engine.noteOffset("g", 5, i);
-            group.engine.noteOffset("h", 5, i);
+            group.engine.updateOffsetAsync("g", 5, i);
+            group.engine.updateOffsetAsync("h", 5, i);
             group.executor.run();
         }
         assertEquals(before, group.store.log().bounds().lastIndex());
@@ -52,12 +52,12 @@ final class OffsetWriterTest {
     @Test
     void earlierAsyncOffsetDoesNotOverwriteUpdate() {
         group.started();
-        group.engine.noteOffset("g", 5, 1);
+        group.engine.updateOffsetAsync("g", 5, 1);
         group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
         group.advanceMs(100);
         assertEquals(7, group.engine.view().offset("g", 5));
-        group.engine.noteOffset("g", 5, 8);
+        group.engine.updateOffsetAsync("g", 5, 8);
         group.advanceMs(100);
         assertEquals(8, group.engine.view().offset("g", 5));
     }

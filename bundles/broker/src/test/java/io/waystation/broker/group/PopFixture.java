@@ -17,14 +17,14 @@ abstract class PopFixture {
         return pop(PopProbe.unordered(messages, INVISIBLE_MS, 0));
     }
 
-    PopProbe pop(PopCommand.Wanted parameters) {
+    PopProbe pop(PopCommand.Parameters parameters) {
         PopProbe probe = popNow(parameters);
         group.advanceMs(LINGER_MS);
         return probe;
     }
 
     /** Pops without advancing the clock, so an unordered delivery is not in the log yet. */
-    PopProbe popNow(PopCommand.Wanted parameters) {
+    PopProbe popNow(PopCommand.Parameters parameters) {
         PopProbe probe = new PopProbe(parameters, group.events);
         group.engine.pops().pop(probe);
         group.executor.run();

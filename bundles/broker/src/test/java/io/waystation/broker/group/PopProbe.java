@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 /** A POP request for topic T that records the messages and the outcome it receives. */
 final class PopProbe extends PopCommand {
     final List<String> bodies = new ArrayList<>();
-    final List<Place> locations = new ArrayList<>();
+    final List<Location> locations = new ArrayList<>();
 
     /** The outcome of the request, or an empty string while it is waiting. */
     String outcome = "";
@@ -25,13 +25,13 @@ final class PopProbe extends PopCommand {
 
     private final List<String> events;
 
-    PopProbe(Wanted parameters, List<String> events) {
+    PopProbe(Parameters parameters, List<String> events) {
         super(parameters);
         this.events = events;
     }
 
-    static Wanted unordered(int messages, long invisibleMs, long waitMs) {
-        return new Wanted(
+    static Parameters unordered(int messages, long invisibleMs, long waitMs) {
+        return new Parameters(
                 "g",
                 "T",
                 "%RETRY%g_T",
@@ -44,8 +44,8 @@ final class PopProbe extends PopCommand {
                 waitMs);
     }
 
-    static Wanted ordered(int messages, long invisibleMs) {
-        return new Wanted(
+    static Parameters ordered(int messages, long invisibleMs) {
+        return new Parameters(
                 "g", "T", "%RETRY%g_T", ANY_QUEUE, messages, 1 << 24, invisibleMs, true, true, 0);
     }
 
@@ -53,9 +53,9 @@ final class PopProbe extends PopCommand {
         return locations.stream().map(this::receipt).toList();
     }
 
-    PopReceipt receipt(Place location) {
+    PopReceipt receipt(Location location) {
         return new PopReceipt(
-                wanted().group(),
+                parameters().group(),
                 location.topic().queue(location.queueId()),
                 location.offset(),
                 popTimeMs());
@@ -67,7 +67,7 @@ final class PopProbe extends PopCommand {
     }
 
     @Override
-    protected void take(Place location, int attempts, ByteBuffer message) {
+    protected void addMessage(Location location, int attempts, ByteBuffer message) {
         locations.add(location);
         String body =
                 StandardCharsets.UTF_8
@@ -77,7 +77,7 @@ final class PopProbe extends PopCommand {
     }
 
     @Override
-    protected boolean read(Runnable task) {
+    protected boolean submitRead(Runnable task) {
         if (defers) {
             deferred = task;
         } else {
@@ -87,7 +87,7 @@ final class PopProbe extends PopCommand {
     }
 
     @Override
-    protected boolean isGone() {
+    protected boolean isCancelled() {
         return isCancelled;
     }
 
@@ -97,7 +97,7 @@ final class PopProbe extends PopCommand {
     }
 
     @Override
-    protected void nothing(boolean isFull) {
+    protected void completeEmpty(boolean isFull) {
         recordOutcome(isFull ? "full" : "nothing");
     }
 

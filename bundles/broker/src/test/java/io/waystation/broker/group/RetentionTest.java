@@ -2,7 +2,7 @@ package io.waystation.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.broker.group.Trimmed.Cause;
+import io.waystation.broker.group.TrimSummary.Cause;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.spi.GroupName;
@@ -68,16 +68,16 @@ final class RetentionTest {
         assertEquals(List.of(), full.takeTrimmed());
         full.advanceMs(3_300_000);
         assertEquals(
-                List.of(new Trimmed(5267, firstMs + 60_000, Set.of(Cause.AGE))),
+                List.of(new TrimSummary(5267, firstMs + 60_000, Set.of(Cause.AGE))),
                 full.takeTrimmed());
         full.disk(new DiskUsage(1_000_000, 147_000));
         full.advanceMs(20_000);
         assertEquals(
-                List.of(new Trimmed(25995, firstMs + 360_000, Set.of(Cause.AGE, Cause.DISK))),
+                List.of(new TrimSummary(25995, firstMs + 360_000, Set.of(Cause.AGE, Cause.DISK))),
                 full.takeTrimmed());
         full.disk(DiskUsage.UNLIMITED);
         full.advanceMs(10_000_000);
-        List<Trimmed> last = full.takeTrimmed();
+        List<TrimSummary> last = full.takeTrimmed();
         assertEquals(1, last.size(), () -> "trims without messages are not reported: " + last);
         assertEquals(-1, last.getFirst().keptFromMs());
     }

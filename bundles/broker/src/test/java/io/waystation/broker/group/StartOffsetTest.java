@@ -76,7 +76,7 @@ final class StartOffsetTest extends PopFixture {
 
         group.engine.deleteGroup("deleted", true, group.completion(""));
         group.engine.updateOffsets("new", queues, new long[] {1}, group.completion(""));
-        group.engine.noteOffset("noted", queue(), 1);
+        group.engine.updateOffsetAsync("noted", queue(), 1);
         group.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
         group.executor.run();
 
@@ -109,8 +109,8 @@ final class StartOffsetTest extends PopFixture {
     }
 
     private List<String> popFromLast() {
-        PopCommand.Wanted parameters =
-                new PopCommand.Wanted(
+        PopCommand.Parameters parameters =
+                new PopCommand.Parameters(
                         "g",
                         "T",
                         "%RETRY%g_T",

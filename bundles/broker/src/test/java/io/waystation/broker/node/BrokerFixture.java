@@ -269,7 +269,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                                 "127.0.0.1",
                                 Path.of("."),
                                 "single",
-                                BrokerOptions.Replicas.ALONE,
+                                BrokerOptions.Replicas.STANDALONE,
                                 topics,
                                 GroupSetup.Retention.FOREVER,
                                 pending),

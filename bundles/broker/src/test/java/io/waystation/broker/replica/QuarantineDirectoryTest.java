@@ -32,11 +32,11 @@ class QuarantineDirectoryTest {
     private static final int TIME_MS = 1_000_000;
 
     private final Path directory;
-    private final QuarantineFolder quarantine;
+    private final QuarantineDirectory quarantine;
 
     QuarantineDirectoryTest(@TempDir Path temporary) {
         directory = temporary.resolve("quarantine");
-        quarantine = new QuarantineFolder(directory, 10_000);
+        quarantine = new QuarantineDirectory(directory, 10_000);
     }
 
     @Test
@@ -99,7 +99,7 @@ class QuarantineDirectoryTest {
     void rejectsTailBeyondSizeLimit() throws IOException {
         GroupAlarms alarms =
                 new GroupAlarms(new GroupName("g"), new ThreadEnvironment((_, _) -> {}).clock());
-        QuarantineFolder small = new QuarantineFolder(directory, 300).reportingTo(alarms);
+        QuarantineDirectory small = new QuarantineDirectory(directory, 300).reportingTo(alarms);
         small.keep(NEW, List.of(record(8)));
         WaystationException refused =
                 assertThrows(

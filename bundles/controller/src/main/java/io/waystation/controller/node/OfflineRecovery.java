@@ -47,7 +47,7 @@ public final class OfflineRecovery implements QuorumRecovery {
         ControllerState next = survey.rules.state(member, request.timeMs());
         for (GroupRecord group : survey.voter.state().groups().values()) {
             if (survey.rules.restartsFromLocalLog(group)) {
-                Era epoch = Objects.requireNonNull(next.group(group.group())).era();
+                Era epoch = Objects.requireNonNull(next.group(group.group())).strategyEpoch();
                 prepareReplica(request, group.group(), epoch, survey.rules.commitsWholeLog(group));
             }
         }

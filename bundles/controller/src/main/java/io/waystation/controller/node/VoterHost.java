@@ -220,7 +220,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     }
 
     @Override
-    public void keepAgreed(Map<GroupName, Long> agreed) {
+    public void storeAgreements(Map<GroupName, Long> agreed) {
         try {
             database.storeAgreements(agreed);
         } catch (WaystationException e) {
@@ -246,12 +246,12 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
 
     @Override
     public Set<NodeId> upToDate() {
-        return raft().holding(previousPolledIndex);
+        return raft().replicatedTo(previousPolledIndex);
     }
 
     @Override
     public void change(RaftMembers members) {
-        raft().change(members);
+        raft().changeMembers(members);
     }
 
     @Override

@@ -6,10 +6,10 @@ import io.waystation.controller.GroupCommand.PermitUnclean;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.LastReplicaReport;
 import io.waystation.controller.MastershipAdmin;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
-import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.StateRequest;
 import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.spi.GroupName;
@@ -75,7 +75,7 @@ final class AdminClient implements MastershipAdmin {
     }
 
     @Override
-    public CompletionStage<ControllerView> wideView() {
+    public CompletionStage<ControllerView> quorumView() {
         return requestState(true);
     }
 
@@ -200,7 +200,8 @@ final class AdminClient implements MastershipAdmin {
                                         .forEach(
                                                 voter ->
                                                         ports.send(
-                                                                voter, new Request(permit, false)));
+                                                                voter,
+                                                                new CommandRequest(permit, false)));
                                 executor.schedule(
                                         RETRY_INTERVAL_NS,
                                         () -> permit(permit, attemptsLeft - 1, result));
@@ -225,15 +226,20 @@ final class AdminClient implements MastershipAdmin {
     }
 
     @Override
-    public void orderHandOver(GroupName group, NodeId master, NodeId candidate) {
+    public void requestHandOver(GroupName group, NodeId master, NodeId candidate) {
         ports.send(master, new HandOverRequest(group, 0, candidate));
     }
 
     @Override
-    public void explain(GroupName group, Term term, Election.Cause cause) {
-        NoteElection note = new NoteElection(group, Election.causedBy(term, cause));
+    public void recordCause(GroupName group, Term term, Election.Cause cause) {
+        RecordElection note = new RecordElection(group, Election.causedBy(term, cause));
         executor.execute(
-                () -> voters.get().forEach(voter -> ports.send(voter, new Request(note, false))));
+                () ->
+                        voters.get()
+                                .forEach(
+                                        voter ->
+                                                ports.send(
+                                                        voter, new CommandRequest(note, false))));
     }
 
     /**

@@ -14,7 +14,7 @@ import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.PermitUnclean;
 import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.GroupCommand.Register;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -74,7 +74,7 @@ public final class CommandCodec {
                 write(out, groupCommand);
             }
             case ReplaceConfiguration replace ->
-                    out.number(replace.request())
+                    out.number(replace.requestId())
                             .text(replace.author())
                             .number(replace.timeMs())
                             .number(replace.expectedRevision())
@@ -86,7 +86,8 @@ public final class CommandCodec {
                             .texts(change.changes());
             case ChangeVoters change ->
                     RecordCodec.write(out.number(change.expectedVersion()), change.members());
-            case NoteElection note -> ElectionCodec.write(out.group(note.group()), note.election());
+            case RecordElection note ->
+                    ElectionCodec.write(out.group(note.group()), note.election());
             case ChangeTopology change -> TopologyCodec.write(out, change);
         }
     }
@@ -156,7 +157,7 @@ public final class CommandCodec {
             case ReplaceConfiguration replace -> REPLACE_CONFIGURATION;
             case ChangeKeyValues change -> CHANGE_KEY_VALUES;
             case ChangeVoters change -> CHANGE_VOTERS;
-            case NoteElection note -> RECORD_ELECTION;
+            case RecordElection note -> RECORD_ELECTION;
             case ChangeTopology change -> CHANGE_TOPOLOGY;
         };
     }
@@ -181,7 +182,7 @@ public final class CommandCodec {
                             in.texts());
             case CHANGE_KEY_VALUES -> new ChangeKeyValues(in.number(), in.number(), in.texts());
             case CHANGE_VOTERS -> new ChangeVoters(in.number(), RecordCodec.members(in));
-            case RECORD_ELECTION -> new NoteElection(in.group(), ElectionCodec.election(in));
+            case RECORD_ELECTION -> new RecordElection(in.group(), ElectionCodec.election(in));
             case CHANGE_TOPOLOGY -> TopologyCodec.command(in);
             default -> read(in, kind, in.group());
         };

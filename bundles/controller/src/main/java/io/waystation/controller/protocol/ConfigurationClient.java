@@ -91,11 +91,11 @@ final class ConfigurationClient implements ConfigurationDocument {
                         view -> {
                             Configuration current = view.state().configuration();
                             if (current.revision() != expectedRevision) {
-                                return completed(new Outcome.Overtaken(current));
+                                return completed(new Outcome.Conflict(current));
                             }
                             ReplaceConfiguration command = draft.apply(current);
                             if (command.values().equals(current.values())) {
-                                return completed(new Outcome.Done(current));
+                                return completed(new Outcome.Applied(current));
                             }
                             check(command, view.state());
                             return submit(command);
@@ -154,9 +154,9 @@ final class ConfigurationClient implements ConfigurationDocument {
 
     private static Outcome outcome(ReplaceConfiguration command, Configuration current) {
         Revision next = current.since(command.expectedRevision()).getFirst();
-        return next.requestId() == command.request()
-                ? new Outcome.Done(current)
-                : new Outcome.Overtaken(current);
+        return next.requestId() == command.requestId()
+                ? new Outcome.Applied(current)
+                : new Outcome.Conflict(current);
     }
 
     private static WaystationException refused(String message) {

@@ -5,28 +5,28 @@ import io.waystation.controller.ChangeTopology;
 import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ElectionWatch;
-import io.waystation.controller.ElectionWatch.AskToAgree;
-import io.waystation.controller.ElectionWatch.Submit;
-import io.waystation.controller.ElectionWatch.SubmitLater;
-import io.waystation.controller.ElectionWatch.Wait;
+import io.waystation.controller.ElectionPlanner;
+import io.waystation.controller.ElectionPlanner.RequestAgreement;
+import io.waystation.controller.ElectionPlanner.Submit;
+import io.waystation.controller.ElectionPlanner.SubmitLater;
+import io.waystation.controller.ElectionPlanner.Wait;
 import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupCommand.Configure;
 import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.Register;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.NoteElection;
-import io.waystation.controller.Reaches;
+import io.waystation.controller.PositionLimits;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.RecoveryWait;
 import io.waystation.controller.Registration;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.Verdict;
 import io.waystation.controller.VoterPromises;
+import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.controller.protocol.Message.GroupVoteRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
-import io.waystation.controller.protocol.Message.Noted;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.controller.protocol.Message.VoteRequest;
 import io.waystation.spi.GroupName;
@@ -223,9 +223,9 @@ final class ControllerLeader {
                     propose(handOver);
                 }
             }
-            case NoteElection note -> {
+            case RecordElection note -> {
                 if (state.apply(note).verdict() == Verdict.ALREADY_APPLIED) {
-                    ports.send(from, new Noted(note));
+                    ports.send(from, new ElectionRecorded(note));
                 } else {
                     proposeIfValid(note);
                 }
@@ -276,7 +276,7 @@ final class ControllerLeader {
         }
         long now = ports.nowNs();
         long versionToEnd = 0;
-        ElectionWatch planner = new ElectionWatch(state.voters().members().size());
+        ElectionPlanner planner = new ElectionPlanner(state.voters().members().size());
         RecoveryWait.Reports reports = replicaTracker.reports(group, now);
         switch (recovery.next(
                 planner,
@@ -285,7 +285,7 @@ final class ControllerLeader {
                 reports,
                 now)) {
             case Wait wait -> {}
-            case AskToAgree agreement -> {
+            case RequestAgreement agreement -> {
                 versionToEnd = agreement.version();
                 electionObserver.onMasterLost(group.group(), agreement.version());
             }
@@ -298,10 +298,10 @@ final class ControllerLeader {
         }
         boolean isUrgent =
                 versionToEnd > 0
-                        || (!tally.isAgreedByAny() && promises.hasRunOut(group.group(), now));
+                        || (!tally.isAgreedByAny() && promises.hasExpired(group.group(), now));
         // Poll the voters at every tick while an election is imminent, and otherwise at the
         // heartbeat interval. The first election of a strategy epoch needs no votes.
-        long pauseNs = isUrgent ? VoterOptions.TICK_NS : options.times().beatNs();
+        long pauseNs = isUrgent ? VoterOptions.TICK_NS : options.times().heartbeatIntervalNs();
         if (!group.isBeforeFirstElection() && tally.tryRequestVotes(versionToEnd, now, pauseNs)) {
             voteRequests.add(new GroupVoteRequest(group.group(), versionToEnd));
         }
@@ -335,7 +335,7 @@ final class ControllerLeader {
         if (master == null || group.masterPenalty(master) == 0) {
             return;
         }
-        NodeId next = ElectionWatch.candidate(group, logEnds(group));
+        NodeId next = ElectionPlanner.candidate(group, logEnds(group));
         Long lastNs = handOverRequestedNs.get(group.group());
         boolean isDue = lastNs == null || ports.nowNs() - lastNs > HAND_OVER_RETRY_NS;
         if (isDue
@@ -361,7 +361,7 @@ final class ControllerLeader {
     }
 
     private void extendPositionLimit(GroupRecord group) {
-        GroupCommand due = Reaches.due(group, logEnds(group));
+        GroupCommand due = PositionLimits.extensionDue(group, logEnds(group));
         if (due != null) {
             propose(due);
         }

@@ -41,9 +41,9 @@ final class ElectionCodec {
                 .number(times.elected())
                 .number(times.served())
                 .number(election.votes().agreed())
-                .number(election.votes().of())
+                .number(election.votes().total())
                 .each(
-                        election.cutOff().entrySet(),
+                        election.truncated().entrySet(),
                         (each, cut) -> each.node(cut.getKey()).number(cut.getValue()));
     }
 

@@ -4,7 +4,7 @@ import io.waystation.controller.Election;
 import io.waystation.controller.Election.Times;
 import io.waystation.controller.Election.Votes;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.VoterSet;
 import io.waystation.spi.GroupName;
 
@@ -66,11 +66,12 @@ final class ElectionObserver {
      * @param before the group before the election, or null if the group is new
      * @param agreed the number of voters that agreed to the election
      */
-    NoteElection onElected(@Nullable GroupRecord before, GroupRecord now, int agreed, int voters) {
+    RecordElection onElected(
+            @Nullable GroupRecord before, GroupRecord now, int agreed, int voters) {
         MastershipEnd end = ends.remove(now.group());
         boolean isKnown = end != null && before != null && end.version == before.version();
         long electedMs = wallMs.getAsLong();
-        return new NoteElection(
+        return new RecordElection(
                 now.group(),
                 Election.observed(
                         now.term(),

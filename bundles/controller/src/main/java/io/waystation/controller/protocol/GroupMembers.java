@@ -47,7 +47,7 @@ final class GroupMembers {
      * possible now.
      */
     @Nullable ControllerCommand nextChange(GroupRecord group, Configuration configuration) {
-        List<NodeId> desired = group.wanted();
+        List<NodeId> desired = group.desiredMembers();
         if (group.isSelfElected()) {
             List<NodeId> reported = selfElected.members(group.group(), desired);
             if (reported.isEmpty()) {
@@ -70,7 +70,9 @@ final class GroupMembers {
         Map<String, String> values = new HashMap<>(configuration.values());
         values.put(
                 Configuration.key(group.group(), Configuration.MEMBERS),
-                group.wanted().stream().map(NodeId::value).collect(Collectors.joining("+")));
+                group.desiredMembers().stream()
+                        .map(NodeId::value)
+                        .collect(Collectors.joining("+")));
         // Round to whole seconds, so that the command compares equal and is not proposed again at
         // every tick.
         long timeMs = ports.wallMs() / 1_000 * 1_000;
@@ -96,7 +98,7 @@ final class GroupMembers {
      */
     void notifyMissingMembers(GroupRecord group, Topology topology) {
         if (group.isSelfElected() && selfElected.isKnown(group.group())) {
-            List<NodeId> desired = group.wanted();
+            List<NodeId> desired = group.desiredMembers();
             desired.stream()
                     .filter(node -> !selfElected.isReachable(group.group(), node, ports.nowNs()))
                     .forEach(node -> sendPlacement(group, desired, node));
@@ -113,8 +115,8 @@ final class GroupMembers {
      * running.
      */
     boolean canSpare(GroupRecord group, Set<NodeId> leaving) {
-        return Collections.disjoint(group.wanted(), leaving)
-                || group.wanted().stream()
+        return Collections.disjoint(group.desiredMembers(), leaving)
+                || group.desiredMembers().stream()
                         .allMatch(node -> leaving.contains(node) || isRunning(group, node));
     }
 
@@ -158,7 +160,7 @@ final class GroupMembers {
             selfElected.onReport(from, request, ports.nowNs());
         }
         ports.send(from, new DesiredStateResponse(group.group(), group.desiredState()));
-        if (!group.wanted().contains(from) && !group.members().contains(from)) {
+        if (!group.desiredMembers().contains(from) && !group.members().contains(from)) {
             notifyNonMember(group, from);
         }
     }

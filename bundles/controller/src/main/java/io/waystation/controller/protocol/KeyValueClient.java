@@ -41,7 +41,8 @@ final class KeyValueClient implements KeyValueStore {
                                     case INVALID ->
                                             CompletableFuture.failedStage(
                                                     new WaystationException(
-                                                            Category.ERROR, KeyValues.TOO_MUCH));
+                                                            Category.ERROR,
+                                                            KeyValues.LIMIT_EXCEEDED_MESSAGE));
                                     default -> CompletableFuture.completedStage(false);
                                 });
     }

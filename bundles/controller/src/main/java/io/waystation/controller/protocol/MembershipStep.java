@@ -39,7 +39,7 @@ record MembershipStep(
         Stream<RaftMembers> moreLearners =
                 numbers.entrySet().stream()
                         .filter(each -> desired.contains(each.getKey()))
-                        .filter(each -> !current.include(each.getKey()))
+                        .filter(each -> !current.contains(each.getKey()))
                         .map(each -> new RaftMember(each.getKey(), each.getValue()))
                         .map(current::withLearner);
         Stream<RaftMembers> fewerVoters =

@@ -3,7 +3,7 @@ package io.waystation.controller.protocol;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.LastReplicaReport;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterSet;
 import io.waystation.spi.GroupName;
@@ -81,19 +81,20 @@ public sealed interface Message {
      *
      * @param number the heartbeat's sequence number; 0 for a notification
      */
-    record Told(long number, List<Answer> answers) implements ToNode {}
+    record HeartbeatResponse(long number, List<ReplicaResponse> replicas) implements ToNode {}
 
     /**
      * One replica's part of a heartbeat response.
      *
      * @param incarnation the replica's registered incarnation
-     * @param confirmedIn the term for which the heartbeat is confirmed; null if it is not confirmed
+     * @param confirmedTerm the term for which the heartbeat is confirmed; null if it is not
+     *     confirmed
      * @param newDecision a decision that the replica has not applied yet, or null
      */
-    record Answer(
+    record ReplicaResponse(
             GroupName group,
             long incarnation,
-            @Nullable Term confirmedIn,
+            @Nullable Term confirmedTerm,
             @Nullable GroupDecision newDecision) {}
 
     /**
@@ -101,10 +102,10 @@ public sealed interface Message {
      *
      * @param isForwarded whether a voter has forwarded the request to the leader
      */
-    record Request(ControllerCommand command, boolean isForwarded) implements ToVoter {}
+    record CommandRequest(ControllerCommand command, boolean isForwarded) implements ToVoter {}
 
     /** The leader's acknowledgement that an election report has been committed. */
-    record Noted(NoteElection note) implements ToNode {}
+    record ElectionRecorded(RecordElection note) implements ToNode {}
 
     /**
      * The leader's request to every voter to report whether its lease promises have expired, and

@@ -2,26 +2,26 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.LastReplicaReport;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplicaView;
-import io.waystation.controller.protocol.Message.Answer;
+import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.Message.EmptyNodeNotice;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.controller.protocol.Message.GroupVoteRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.MembershipResponse;
-import io.waystation.controller.protocol.Message.Noted;
 import io.waystation.controller.protocol.Message.PlacementUpdate;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.ReplicaResponse;
 import io.waystation.controller.protocol.Message.ReplicaUnavailable;
-import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.StateRequest;
 import io.waystation.controller.protocol.Message.StateResponse;
-import io.waystation.controller.protocol.Message.Told;
 import io.waystation.controller.protocol.Message.VoteRequest;
 import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;
@@ -69,11 +69,11 @@ public final class MessageCodec {
                             .number(heartbeatRequest.number())
                             .number(heartbeatRequest.voterSetVersion())
                             .each(heartbeatRequest.replicas(), MessageCodec::write);
-            case Told heartbeatResponse ->
+            case HeartbeatResponse heartbeatResponse ->
                     out.tag(HEARTBEAT_RESPONSE)
                             .number(heartbeatResponse.number())
-                            .each(heartbeatResponse.answers(), MessageCodec::write);
-            case Request request -> {
+                            .each(heartbeatResponse.replicas(), MessageCodec::write);
+            case CommandRequest request -> {
                 out.tag(COMMAND_REQUEST).flag(request.isForwarded());
                 CommandCodec.write(out, request.command());
             }
@@ -126,7 +126,7 @@ public final class MessageCodec {
             case EmptyNodeNotice notice -> out.tag(EMPTY_NODE_NOTICE);
             case ReplicaUnavailable unavailable ->
                     out.tag(REPLICA_UNAVAILABLE).group(unavailable.group());
-            case Noted recorded ->
+            case ElectionRecorded recorded ->
                     ElectionCodec.write(
                             out.tag(ELECTION_RECORDED).group(recorded.note().group()),
                             recorded.note().election());
@@ -153,10 +153,10 @@ public final class MessageCodec {
                     new HeartbeatRequest(
                             in.number(), in.number(), in.each(MessageCodec::replicaHeartbeat));
             case HEARTBEAT_RESPONSE ->
-                    new Told(in.number(), in.each(MessageCodec::replicaResponse));
+                    new HeartbeatResponse(in.number(), in.each(MessageCodec::replicaResponse));
             case COMMAND_REQUEST -> {
                 boolean isForwarded = in.flag();
-                yield new Request(CommandCodec.read(in), isForwarded);
+                yield new CommandRequest(CommandCodec.read(in), isForwarded);
             }
             case VOTE_REQUEST ->
                     new VoteRequest(
@@ -192,7 +192,8 @@ public final class MessageCodec {
             case EMPTY_NODE_NOTICE -> new EmptyNodeNotice();
             case REPLICA_UNAVAILABLE -> new ReplicaUnavailable(in.group());
             case ELECTION_RECORDED ->
-                    new Noted(new NoteElection(in.group(), ElectionCodec.election(in)));
+                    new ElectionRecorded(
+                            new RecordElection(in.group(), ElectionCodec.election(in)));
             default -> throw Decoder.unknown("message", kind);
         };
     }
@@ -251,15 +252,15 @@ public final class MessageCodec {
         return new ReplicaView(in.group(), in.node(), in.number(), in.texts(), RecordCodec.end(in));
     }
 
-    private static void write(Encoder out, Answer response) {
+    private static void write(Encoder out, ReplicaResponse response) {
         out.group(response.group())
                 .number(response.incarnation())
-                .nullable(response.confirmedIn(), Encoder::term)
+                .nullable(response.confirmedTerm(), Encoder::term)
                 .nullable(response.newDecision(), RecordCodec::write);
     }
 
-    private static Answer replicaResponse(Decoder in) {
-        return new Answer(
+    private static ReplicaResponse replicaResponse(Decoder in) {
+        return new ReplicaResponse(
                 in.group(),
                 in.number(),
                 in.nullable(Decoder::term),

@@ -6,18 +6,18 @@ import io.waystation.controller.Election;
 import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.MastershipAdmin;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.HeartbeatRequest;
-import io.waystation.controller.protocol.Message.Noted;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.Message.PlacementUpdate;
 import io.waystation.controller.protocol.Message.ReplicaUnavailable;
-import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.StateResponse;
-import io.waystation.controller.protocol.Message.Told;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -71,7 +71,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     private final Map<GroupName, ReplicaMastership> selfElected = new TreeMap<>();
 
     /** The election reports that the controller leader has not acknowledged yet. */
-    private final Set<NoteElection> unacknowledgedReports = new HashSet<>();
+    private final Set<RecordElection> unacknowledgedReports = new HashSet<>();
 
     /** Groups whose replica on this node cannot be opened. */
     private final Set<GroupName> unavailable = new ConcurrentSkipListSet<>();
@@ -158,7 +158,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         executor.execute(
                 () -> {
                     switch (message) {
-                        case Told response -> onHeartbeatResponse(from, response);
+                        case HeartbeatResponse response -> onHeartbeatResponse(from, response);
                         case StateResponse stateResponse ->
                                 admin.onStateResponse(from, stateResponse);
                         case HandOverRequest handOver -> {
@@ -179,7 +179,8 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
                                 replica.onDesiredState(desiredStateResponse.desiredState());
                             }
                         }
-                        case Noted recorded -> unacknowledgedReports.remove(recorded.note());
+                        case ElectionRecorded recorded ->
+                                unacknowledgedReports.remove(recorded.note());
                     }
                 });
     }
@@ -192,8 +193,8 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         }
     }
 
-    private void onHeartbeatResponse(NodeId voter, Told response) {
-        response.answers()
+    private void onHeartbeatResponse(NodeId voter, HeartbeatResponse response) {
+        response.replicas()
                 .forEach(
                         replicaResponse -> {
                             ReplicaMastership replica = replicas.get(replicaResponse.group());
@@ -250,7 +251,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
      * it observes the outcome.
      */
     void sendCommand(ControllerCommand command) {
-        voters.nodes().forEach(voter -> ports.send(voter, new Request(command, false)));
+        voters.nodes().forEach(voter -> ports.send(voter, new CommandRequest(command, false)));
     }
 
     /**
@@ -258,7 +259,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
      * leader acknowledges it, because there may be no leader at the moment.
      */
     void reportElection(GroupName group, Election election) {
-        NoteElection note = new NoteElection(group, election);
+        RecordElection note = new RecordElection(group, election);
         executor.execute(
                 () -> {
                     unacknowledgedReports.add(note);
@@ -266,7 +267,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
                 });
     }
 
-    private void reportElection(NoteElection note, int attemptsLeft) {
+    private void reportElection(RecordElection note, int attemptsLeft) {
         if (attemptsLeft > 0 && unacknowledgedReports.contains(note)) {
             sendCommand(note);
             executor.schedule(REPORT_RETRY_NS, () -> reportElection(note, attemptsLeft - 1));
@@ -290,7 +291,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         sendHeartbeat();
         requestDesiredStates();
         sendUnavailable();
-        executor.schedule(times.beatNs(), this::tickPeriodically);
+        executor.schedule(times.heartbeatIntervalNs(), this::tickPeriodically);
     }
 
     /**

@@ -304,8 +304,8 @@ public final class RecordCodec {
                 .each(group.registrations().entrySet(), RecordCodec::write)
                 .nullableNode(group.uncleanCandidate())
                 .texts(group.options());
-        write(out, group.era());
-        write(out, group.reach());
+        write(out, group.strategyEpoch());
+        write(out, group.reservedPositions());
     }
 
     static GroupRecord read(Decoder in) {

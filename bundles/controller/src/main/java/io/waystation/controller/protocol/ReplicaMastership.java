@@ -11,10 +11,10 @@ import io.waystation.controller.GroupCommand.ChangeStrategy;
 import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.MasterLease;
-import io.waystation.controller.protocol.Message.Answer;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.ReplicaResponse;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -277,7 +277,7 @@ final class ReplicaMastership implements Mastership {
     @Override
     public void cutOff(Term term, long messages) {
         node.reportElection(
-                incarnation.group(), Election.cutOff(term, incarnation.node(), messages));
+                incarnation.group(), Election.truncated(term, incarnation.node(), messages));
     }
 
     @Override
@@ -312,7 +312,7 @@ final class ReplicaMastership implements Mastership {
             if (lease != null) {
                 masterTerm = leaseTerm;
                 limit = ackLimit.nextLimit(options.getOrDefault(GroupOptions.STRATEGY, ""), limit);
-                lease.send(number, node.ports().moment(), limit);
+                lease.recordHeartbeat(number, node.ports().moment(), limit);
                 isHeartbeatRequested = false;
             }
         }
@@ -354,12 +354,12 @@ final class ReplicaMastership implements Mastership {
         Objects.requireNonNull(selfElected).want(desiredState);
     }
 
-    void onHeartbeatResponse(NodeId voter, long heartbeatNumber, Answer response) {
+    void onHeartbeatResponse(NodeId voter, long heartbeatNumber, ReplicaResponse response) {
         if (response.incarnation() != incarnation.id()) {
             return;
         }
         synchronized (leaseLock) {
-            if (lease != null && leaseTerm.equals(response.confirmedIn())) {
+            if (lease != null && leaseTerm.equals(response.confirmedTerm())) {
                 lease.confirm(heartbeatNumber, voter);
             }
         }

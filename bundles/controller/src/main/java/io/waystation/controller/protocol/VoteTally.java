@@ -1,6 +1,6 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.ElectionWatch.Heard;
+import io.waystation.controller.ElectionPlanner.Observation;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
@@ -56,8 +56,8 @@ final class VoteTally {
         return !agreed.isEmpty();
     }
 
-    Heard observation(Map<NodeId, LogEnd> ends) {
-        return new Heard(expired, agreed, ends);
+    Observation observation(Map<NodeId, LogEnd> ends) {
+        return new Observation(expired, agreed, ends);
     }
 
     /**

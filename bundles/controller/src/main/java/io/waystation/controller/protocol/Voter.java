@@ -6,21 +6,21 @@ import io.waystation.controller.Registration;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterPromises;
 import io.waystation.controller.VoterSet;
-import io.waystation.controller.protocol.Message.Answer;
+import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
 import io.waystation.controller.protocol.Message.EmptyNodeNotice;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.controller.protocol.Message.GroupVoteRequest;
 import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.MembershipResponse;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
+import io.waystation.controller.protocol.Message.ReplicaResponse;
 import io.waystation.controller.protocol.Message.ReplicaUnavailable;
-import io.waystation.controller.protocol.Message.Request;
 import io.waystation.controller.protocol.Message.StateRequest;
 import io.waystation.controller.protocol.Message.StateResponse;
-import io.waystation.controller.protocol.Message.Told;
 import io.waystation.controller.protocol.Message.VoteRequest;
 import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.raft.RaftMember;
@@ -60,7 +60,7 @@ public final class Voter {
      *
      * @param self this voter's Raft member; a node that has lost its disk is a new member
      * @param state the state that the voter has applied
-     * @param agreed all agreements that it has stored with {@link VoterPorts#keepAgreed}
+     * @param agreed all agreements that it has stored with {@link VoterPorts#storeAgreements}
      */
     public Voter(
             RaftMember self,
@@ -83,7 +83,7 @@ public final class Voter {
     public void receive(NodeId from, Message.ToVoter message) {
         switch (message) {
             case HeartbeatRequest heartbeat -> onHeartbeat(from, heartbeat);
-            case Request request -> onCommandRequest(from, request);
+            case CommandRequest request -> onCommandRequest(from, request);
             case DesiredStateRequest desiredStateRequest ->
                     onDesiredStateRequest(from, desiredStateRequest);
             case VoteRequest request -> onVoteRequest(from, request.groups());
@@ -176,11 +176,11 @@ public final class Voter {
         if (leaderRole != null) {
             leaderRole.applied(now);
         }
-        Map<NodeId, List<Answer>> notices = new TreeMap<>();
+        Map<NodeId, List<ReplicaResponse>> notices = new TreeMap<>();
         for (GroupRecord group : now.groups().values()) {
             GroupRecord old = before.group(group.group());
             GroupRecord reported = group;
-            if (old != null && !old.era().equals(group.era())) {
+            if (old != null && !old.strategyEpoch().equals(group.strategyEpoch())) {
                 // No replica has registered in the new strategy epoch yet, so notify those of the
                 // old one.
                 reported = old;
@@ -205,43 +205,45 @@ public final class Voter {
                                                 .add(decisionNotice(group, registration)));
             }
         }
-        notices.forEach((node, responses) -> ports.send(node, new Told(0, responses)));
+        notices.forEach((node, responses) -> ports.send(node, new HeartbeatResponse(0, responses)));
     }
 
-    private static Answer decisionNotice(GroupRecord group, Registration registration) {
-        return new Answer(group.group(), registration.incarnation(), null, group.decision());
+    private static ReplicaResponse decisionNotice(GroupRecord group, Registration registration) {
+        return new ReplicaResponse(
+                group.group(), registration.incarnation(), null, group.decision());
     }
 
     // --- Request handlers
 
     private void onHeartbeat(NodeId node, HeartbeatRequest request) {
         boolean mayPromise = reconfiguration.mayPromise(node, request.voterSetVersion());
-        List<Answer> responses = new ArrayList<>();
+        List<ReplicaResponse> responses = new ArrayList<>();
         for (ReplicaHeartbeat heartbeat : request.replicas()) {
             GroupRecord group = state.group(heartbeat.group());
-            Answer response =
+            ReplicaResponse response =
                     group == null ? null : respondToReplica(node, heartbeat, group, mayPromise);
             if (response != null) {
                 responses.add(response);
             }
         }
         if (!responses.isEmpty()) {
-            ports.send(node, new Told(request.number(), responses));
+            ports.send(node, new HeartbeatResponse(request.number(), responses));
         }
     }
 
-    private @Nullable Answer respondToReplica(
+    private @Nullable ReplicaResponse respondToReplica(
             NodeId node, ReplicaHeartbeat heartbeat, GroupRecord group, boolean mayPromise) {
         replicaTracker.onHeartbeat(node, heartbeat, ports.nowNs());
         if (heartbeat.masterTerm() != null) {
             electionObserver.onHeartbeat(group.group());
         }
         boolean isReplicaBehind = group.version() > heartbeat.version();
-        if (group.era().isSelfElected()) {
+        if (group.strategyEpoch().isSelfElected()) {
             // The replica still sends heartbeats, so it has not learned that its group is now
             // self-electing.
             return isReplicaBehind
-                    ? new Answer(group.group(), heartbeat.incarnation(), null, group.decision())
+                    ? new ReplicaResponse(
+                            group.group(), heartbeat.incarnation(), null, group.decision())
                     : null;
         }
         if (!group.isRegistered(node, heartbeat.incarnation())) {
@@ -254,9 +256,10 @@ public final class Voter {
                 mayPromise
                         && heartbeat.masterTerm() != null
                         && (leaderRole == null || leaderRole.mayConfirm(group.group()))
-                        && promises.beat(group, node, heartbeat.masterTerm(), ports.nowNs());
+                        && promises.confirmHeartbeat(
+                                group, node, heartbeat.masterTerm(), ports.nowNs());
         return isConfirmed || isReplicaBehind
-                ? new Answer(
+                ? new ReplicaResponse(
                         group.group(),
                         heartbeat.incarnation(),
                         isConfirmed ? heartbeat.masterTerm() : null,
@@ -277,7 +280,7 @@ public final class Voter {
             }
         }
         if (!newlyAgreed.isEmpty()) {
-            ports.keepAgreed(newlyAgreed);
+            ports.storeAgreements(newlyAgreed);
             storedAgreements.putAll(newlyAgreed);
         }
         ports.send(leader, new VoteResponse(votes));
@@ -289,7 +292,7 @@ public final class Voter {
         if (agrees && storedAgreements.getOrDefault(group.group(), 0L) != versionToEnd) {
             newlyAgreed.put(group.group(), versionToEnd);
         }
-        boolean hasExpired = promises.hasRunOut(group.group(), now);
+        boolean hasExpired = promises.hasExpired(group.group(), now);
         return new GroupVote(group.group(), group.version(), hasExpired, agrees);
     }
 
@@ -297,12 +300,12 @@ public final class Voter {
      * Passes a command to the leader role, or forwards it at most once to the leader, which alone
      * can validate it.
      */
-    private void onCommandRequest(NodeId from, Request request) {
+    private void onCommandRequest(NodeId from, CommandRequest request) {
         NodeId leader = ports.leader();
         if (leaderRole != null) {
             leaderRole.onCommandRequest(from, request.command());
         } else if (leader != null && !leader.equals(self.node()) && !request.isForwarded()) {
-            ports.send(leader, new Request(request.command(), true));
+            ports.send(leader, new CommandRequest(request.command(), true));
         }
     }
 

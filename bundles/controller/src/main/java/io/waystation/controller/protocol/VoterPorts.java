@@ -39,7 +39,7 @@ public interface VoterPorts {
      * @throws io.waystation.spi.WaystationException if the write fails, in which case the voter
      *     sends no response
      */
-    void keepAgreed(Map<GroupName, Long> agreed);
+    void storeAgreements(Map<GroupName, Long> agreed);
 
     /** Returns all cluster nodes that this node knows, including itself. */
     Set<NodeId> nodes();

@@ -147,7 +147,7 @@ final class VoterReconfiguration {
         for (NodeId node : ports.nodes()) {
             ports.send(node, new VoterSetUpdate(current));
             if (members != null) {
-                boolean isMember = current.nodes().contains(node) || members.include(node);
+                boolean isMember = current.nodes().contains(node) || members.contains(node);
                 ports.send(node, new MembershipRequest(isMember || desired.contains(node)));
             }
         }

@@ -9,14 +9,14 @@
  * <ul>
  *   <li><b>Heartbeats.</b> A node sends one {@link Message.HeartbeatRequest} for its replicas to
  *       every voter, every 100 ms. The leader registers new replica incarnations from it. A voter's
- *       {@link Message.Told} confirms a master's lease and carries any decision that a replica
- *       lacks. Voters also send new decisions as soon as they apply them.
+ *       {@link Message.HeartbeatResponse} confirms a master's lease and carries any decision that a
+ *       replica lacks. Voters also send new decisions as soon as they apply them.
  *   <li><b>Elections.</b> The leader polls the voters with {@link Message.VoteRequest}. Once a
  *       majority of the lease promises has expired, the same message requests a binding agreement.
  *       With a majority of agreements, the leader proposes the election to Raft.
- *   <li><b>Commands.</b> A node sends a {@link Message.Request} to every voter, and followers
- *       forward it once to the leader. Only election reports are acknowledged. Otherwise the sender
- *       retries until a decision or a {@link Message.StateResponse} shows the outcome.
+ *   <li><b>Commands.</b> A node sends a {@link Message.CommandRequest} to every voter, and
+ *       followers forward it once to the leader. Only election reports are acknowledged. Otherwise
+ *       the sender retries until a decision or a {@link Message.StateResponse} shows the outcome.
  *   <li><b>Hand-over.</b> On a {@link Message.HandOverRequest}, the master releases its lease and
  *       submits its log end. The leader proposes the hand-over once the candidate has reached that
  *       end. After two seconds the master requests a new group version instead, and resumes.

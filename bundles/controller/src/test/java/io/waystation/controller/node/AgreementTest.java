@@ -132,7 +132,7 @@ class AgreementTest {
                     }
 
                     @Override
-                    public void keepAgreed(Map<GroupName, Long> agreed) {
+                    public void storeAgreements(Map<GroupName, Long> agreed) {
                         database.storeAgreements(agreed);
                     }
 

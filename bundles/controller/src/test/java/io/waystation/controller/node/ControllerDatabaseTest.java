@@ -237,7 +237,7 @@ class ControllerDatabaseTest {
                 Set.of(),
                 Map.of(),
                 null,
-                CONFIGURATION.ofGroup(name),
+                CONFIGURATION.groupOptions(name),
                 Era.FIRST,
                 Reach.ANY);
     }

@@ -139,7 +139,7 @@ class ControllerNodeTest {
         assertEquals(Long.MIN_VALUE, nodes.replica(master).mastership().leaseUntilNs(before));
         assertEquals(next, nodes.awaitMaster(3));
         awaitCause(Cause.HANDED_OVER);
-        nodes.admin().explain(TestCluster.GROUP, group.term(), Cause.BALANCED);
+        nodes.admin().recordCause(TestCluster.GROUP, group.term(), Cause.BALANCED);
         awaitCause(Cause.BALANCED);
     }
 
@@ -192,7 +192,7 @@ class ControllerNodeTest {
                 assertThrows(WaystationException.class, () -> nodes.handOver(drained));
         assertEquals(Category.ERROR, refused.category());
         Outcome back = nodes.change(1, "a", Map.of(key, Optional.empty()));
-        assertEquals(Map.of(), back.now().values());
+        assertEquals(Map.of(), back.current().values());
         assertEquals(drained, nodes.handOver(drained).master());
     }
 
@@ -236,17 +236,18 @@ class ControllerNodeTest {
     @Execution(ExecutionMode.CONCURRENT)
     void replicasApplyConfigurationAndConcurrentChangeConflicts() {
         start(TestCluster.LONG);
-        Configuration first = nodes.change(0, "anna", Map.of(MIN_IN_SYNC, Optional.of("3"))).now();
+        Configuration first =
+                nodes.change(0, "anna", Map.of(MIN_IN_SYNC, Optional.of("3"))).current();
         assertEquals(1, first.revision());
         assertEquals(new Revision.Change(null, "3"), changeOf(first.history().getFirst()));
         awaitMinInSync("3");
         Outcome second = nodes.change(0, "bert", Map.of(MIN_IN_SYNC, Optional.empty()));
-        assertEquals(new Outcome.Overtaken(first), second);
-        assertEquals(first.history(), second.now().since(0));
+        assertEquals(new Outcome.Conflict(first), second);
+        assertEquals(first.history(), second.current().since(0));
         Outcome third = nodes.change(1, "bert", Map.of(MIN_IN_SYNC, Optional.of("2")));
-        assertEquals(2, third.now().revision());
+        assertEquals(2, third.current().revision());
         awaitMinInSync("2");
-        Configuration back = nodes.rollBack(2, "anna", 0).now();
+        Configuration back = nodes.rollBack(2, "anna", 0).current();
         assertEquals(Map.of(), back.values());
         assertEquals(0, back.history().getLast().rolledBackTo());
         assertEquals(List.of("anna", "bert", "anna"), authors(back));
@@ -260,7 +261,7 @@ class ControllerNodeTest {
         start(TestCluster.SHORT);
         Outcome unused = nodes.change(0, "a", Map.of(MIN_IN_SYNC, Optional.of("3")));
         nodes.kill(nodes.view().leader());
-        Configuration now = nodes.change(1, "b", Map.of(MIN_IN_SYNC, Optional.of("2"))).now();
+        Configuration now = nodes.change(1, "b", Map.of(MIN_IN_SYNC, Optional.of("2"))).current();
         assertEquals(Map.of(MIN_IN_SYNC, "2"), now.values());
         assertEquals(2, now.revision(), () -> now.history().toString());
         awaitMinInSync("2");

@@ -11,27 +11,27 @@ import io.waystation.controller.Election;
 import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.LastReplicaReport;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterSet;
-import io.waystation.controller.protocol.Message.Answer;
+import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
+import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.Message.EmptyNodeNotice;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.controller.protocol.Message.GroupVoteRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.HeartbeatRequest;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.MembershipResponse;
-import io.waystation.controller.protocol.Message.Noted;
 import io.waystation.controller.protocol.Message.PlacementUpdate;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
-import io.waystation.controller.protocol.Message.Request;
+import io.waystation.controller.protocol.Message.ReplicaResponse;
 import io.waystation.controller.protocol.Message.StateRequest;
 import io.waystation.controller.protocol.Message.StateResponse;
-import io.waystation.controller.protocol.Message.Told;
 import io.waystation.controller.protocol.Message.VoteRequest;
 import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;
@@ -76,8 +76,8 @@ class CodecTest {
 
     private static final ChangeKeyValues CHANGE_KEY_VALUES =
             new ChangeKeyValues(4, 0, Map.of("account.ü", "x"));
-    private static final NoteElection RECORD_ELECTION =
-            new NoteElection(
+    private static final RecordElection RECORD_ELECTION =
+            new RecordElection(
                     GROUP,
                     new Election(
                             TERM,
@@ -117,12 +117,12 @@ class CodecTest {
                                         GROUP, 1, REPORT, TERM, 2, END, Map.of("a", "é"), 70),
                                 new ReplicaHeartbeat(
                                         GROUP, 1, REPORT, null, 0, LogEnd.EMPTY, Map.of(), 0))),
-                new Told(
+                new HeartbeatResponse(
                         2,
                         List.of(
-                                new Answer(GROUP, 1, TERM, null),
-                                new Answer(GROUP, 1, null, group.decision()))),
-                new Request(new GroupCommand.Reaffirm(GROUP, 9), true),
+                                new ReplicaResponse(GROUP, 1, TERM, null),
+                                new ReplicaResponse(GROUP, 1, null, group.decision()))),
+                new CommandRequest(new GroupCommand.Reaffirm(GROUP, 9), true),
                 new VoteRequest(
                         List.of(new GroupVoteRequest(GROUP, 4), new GroupVoteRequest(GROUP, 0))),
                 new VoteResponse(List.of(new GroupVote(GROUP, 4, true, false))),
@@ -143,13 +143,13 @@ class CodecTest {
                                 List.of(B, A),
                                 Set.of(A),
                                 Map.of("strategy", "raft", "retentionHours", "1"),
-                                group.era())),
+                                group.strategyEpoch())),
                 new VoterSetUpdate(new VoterSet(5, Map.of(A, 0, B, Integer.MAX_VALUE))),
                 new MembershipRequest(true),
                 new MembershipResponse(7, 5, true),
                 new EmptyNodeNotice(),
                 new Message.ReplicaUnavailable(new GroupName("g")),
-                new Noted(RECORD_ELECTION));
+                new ElectionRecorded(RECORD_ELECTION));
     }
 
     private static GroupRecord group() {

@@ -3,9 +3,9 @@ package io.waystation.controller.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.controller.Election;
-import io.waystation.controller.NoteElection;
-import io.waystation.controller.protocol.Message.Noted;
-import io.waystation.controller.protocol.Message.Request;
+import io.waystation.controller.RecordElection;
+import io.waystation.controller.protocol.Message.CommandRequest;
+import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.SingleVoter.Sent;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -26,10 +26,10 @@ final class ElectionReportTest {
     @Test
     void acknowledgesReportOnceItIsCommitted() {
         voter.tick();
-        NoteElection note = new NoteElection(GROUP, Election.cutOff(Term.of(0, 0, 1), B, 7));
-        Request request = new Request(note, false);
+        RecordElection note = new RecordElection(GROUP, Election.truncated(Term.of(0, 0, 1), B, 7));
+        CommandRequest request = new CommandRequest(note, false);
         assertEquals(List.of(), voter.receive(B, request), "the proposal may still be lost");
         assertEquals(List.of(note.election()), voter.state().elections().of(GROUP));
-        assertEquals(List.of(new Sent(B, new Noted(note))), voter.receive(B, request));
+        assertEquals(List.of(new Sent(B, new ElectionRecorded(note))), voter.receive(B, request));
     }
 }

@@ -45,24 +45,24 @@ final class RestartedReplicaTest {
     @Test
     void dataOnAnotherVolumeStaysInSync() {
         start("data", "second volume", UNVERIFIED);
-        assertTrue(group().hasAll(A));
+        assertTrue(group().hasAllCommitted(A));
 
         start("data", "second volume", UNVERIFIED);
-        assertTrue(group().hasAll(A));
+        assertTrue(group().hasAllCommitted(A));
     }
 
     @Test
     void otherDataIsNotInSync() {
         start("other data", "first volume", UNVERIFIED);
 
-        assertFalse(group().hasAll(A));
+        assertFalse(group().hasAllCommitted(A));
     }
 
     @Test
     void aReplicaThatIsNeverVerifiedStaysTiedToItsVolume() {
         start("data", "second volume", Map.of());
 
-        assertFalse(group().hasAll(A));
+        assertFalse(group().hasAllCommitted(A));
     }
 
     @Test

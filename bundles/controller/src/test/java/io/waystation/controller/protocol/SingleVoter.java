@@ -83,7 +83,7 @@ final class SingleVoter implements VoterPorts, Membership {
     }
 
     @Override
-    public void keepAgreed(Map<GroupName, Long> agreed) {
+    public void storeAgreements(Map<GroupName, Long> agreed) {
         // These tests request no agreements, so there is nothing to store.
     }
 

@@ -144,7 +144,7 @@ final class VoterReconfigurationTest implements VoterPorts, Membership {
     }
 
     @Override
-    public void keepAgreed(Map<GroupName, Long> agreed) {
+    public void storeAgreements(Map<GroupName, Long> agreed) {
         throw new AssertionError("no agreement is expected");
     }
 

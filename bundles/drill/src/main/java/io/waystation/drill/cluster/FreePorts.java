@@ -35,7 +35,7 @@ public final class FreePorts {
      *
      * @throws ClusterException if there are none
      */
-    public static synchronized int row(int count) {
+    public static synchronized int allocate(int count) {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             if (nextOffset + GAP + count > BLOCK_SIZE) {
                 nextOffset = 1;

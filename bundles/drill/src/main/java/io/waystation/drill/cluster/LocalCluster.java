@@ -51,7 +51,7 @@ public final class LocalCluster implements AutoCloseable {
     private final StatusReader reader;
 
     private volatile ClusterFile file;
-    private @Nullable NetworkLinks cables;
+    private @Nullable NetworkLinks links;
     private @Nullable SiteControl sites;
 
     private LocalCluster(
@@ -86,12 +86,12 @@ public final class LocalCluster implements AutoCloseable {
      * @throws ClusterException if the directory already contains a cluster, or the namespaces
      *     cannot be created
      */
-    public static LocalCluster createApart(
+    public static LocalCluster createInNamespaces(
             Path directory, ClusterPlan plan, Path program, Consumer<String> progress) {
         Namespaces network = new Namespaces(plan.nodeNames());
-        NodeLauncher launcher = new NodeLauncher(program, network::entrance);
+        NodeLauncher launcher = new NodeLauncher(program, network::commandPrefix);
         LocalCluster cluster = create(directory, plan, network::host, launcher, progress);
-        cluster.cables = network;
+        cluster.links = network;
         return cluster;
     }
 
@@ -110,7 +110,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         boolean isLinked = plan.sites() != SiteLayout.ONE;
         int portsPerNode = ClusterNode.FIXED_PORTS + plan.groups() + (isLinked ? 1 : 0);
-        int firstPort = FreePorts.row(plan.nodeNames().size() * portsPerNode);
+        int firstPort = FreePorts.allocate(plan.nodeNames().size() * portsPerNode);
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
         List<ClusterNode> nodes = new ArrayList<>();
@@ -131,11 +131,11 @@ public final class LocalCluster implements AutoCloseable {
      * Returns the links between the nodes: their network namespaces if they have any, otherwise TCP
      * relays. Call it before the nodes first start. The links are closed with this object.
      */
-    public NetworkLinks cables() {
-        if (cables == null) {
-            cables = new Relays(file.nodes());
+    public NetworkLinks links() {
+        if (links == null) {
+            links = new Relays(file.nodes());
         }
-        return cables;
+        return links;
     }
 
     /**
@@ -218,7 +218,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         String name = ClusterPlan.node(file.nodes().size());
         try (ClusterLock lock = new ClusterLock(directory)) {
-            int port = FreePorts.row(ClusterNode.FIXED_PORTS + plan().groups());
+            int port = FreePorts.allocate(ClusterNode.FIXED_PORTS + plan().groups());
             Path home = directory.resolve(name);
             ClusterNode node = new ClusterNode(name, home, ClusterNode.LOOPBACK, port);
             node.createHome(file.settingsOfJoining(node));
@@ -503,8 +503,8 @@ public final class LocalCluster implements AutoCloseable {
             sites.close();
         }
 
-        if (cables != null) {
-            cables.close();
+        if (links != null) {
+            links.close();
         }
     }
 }

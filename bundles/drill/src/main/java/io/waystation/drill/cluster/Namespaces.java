@@ -49,7 +49,7 @@ public final class Namespaces implements NetworkLinks {
             return "10.77." + number + ".1";
         }
 
-        List<String> entrance() {
+        List<String> commandPrefix() {
             return List.of("nsenter", "--target", Long.toString(holder.pid()), "--net");
         }
     }
@@ -121,7 +121,7 @@ public final class Namespaces implements NetworkLinks {
                         "address add " + machine.address() + "/24 dev eth0",
                         "link set eth0 up",
                         "route add default via " + machine.router())) {
-            ip(machine.entrance(), arguments);
+            ip(machine.commandPrefix(), arguments);
         }
     }
 
@@ -131,8 +131,8 @@ public final class Namespaces implements NetworkLinks {
     }
 
     /** Returns the command prefix that runs a command in a node's namespace. */
-    public List<String> entrance(String node) {
-        return machine(node).entrance();
+    public List<String> commandPrefix(String node) {
+        return machine(node).commandPrefix();
     }
 
     private Machine machine(String node) {
@@ -144,7 +144,7 @@ public final class Namespaces implements NetworkLinks {
     }
 
     @Override
-    public synchronized void cut(
+    public synchronized void partition(
             String node, Collection<String> others, Set<Direction> directions) {
         for (String other : others) {
             for (Direction direction : directions) {
@@ -161,7 +161,7 @@ public final class Namespaces implements NetworkLinks {
     }
 
     @Override
-    public synchronized void mend() {
+    public synchronized void heal() {
         drops.forEach(rule -> rule("delete", rule));
         drops.clear();
     }

@@ -16,10 +16,10 @@ public interface NetworkLinks extends AutoCloseable {
      * @param directions {@code FORWARD} for the node's outgoing traffic, {@code BACKWARD} for its
      *     incoming traffic
      */
-    void cut(String node, Collection<String> others, Set<Direction> directions);
+    void partition(String node, Collection<String> others, Set<Direction> directions);
 
     /** Removes all partitions. */
-    void mend();
+    void heal();
 
     @Override
     void close();

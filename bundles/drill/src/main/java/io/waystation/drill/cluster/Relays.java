@@ -66,7 +66,7 @@ final class Relays implements NetworkLinks {
     }
 
     @Override
-    public void cut(String node, Collection<String> others, Set<Direction> directions) {
+    public void partition(String node, Collection<String> others, Set<Direction> directions) {
         relays.forEach(
                 (pair, relay) -> {
                     if (pair.initiator().equals(node) && others.contains(pair.acceptor())) {
@@ -79,8 +79,8 @@ final class Relays implements NetworkLinks {
     }
 
     @Override
-    public void mend() {
-        relays.values().forEach(TcpRelay::pass);
+    public void heal() {
+        relays.values().forEach(TcpRelay::release);
     }
 
     @Override

@@ -66,7 +66,7 @@ final class SiteRelays implements AutoCloseable {
     }
 
     void heal() {
-        relays.values().forEach(TcpRelay::pass);
+        relays.values().forEach(TcpRelay::release);
     }
 
     @Override

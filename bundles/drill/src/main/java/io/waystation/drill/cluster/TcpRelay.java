@@ -77,7 +77,7 @@ public final class TcpRelay implements AutoCloseable {
     }
 
     /** Delivers all held traffic and resumes forwarding in both directions. */
-    public synchronized void pass() {
+    public synchronized void release() {
         held.clear();
         notifyAll();
     }
@@ -171,6 +171,6 @@ public final class TcpRelay implements AutoCloseable {
     public void close() throws IOException {
         listener.close();
         reset();
-        pass();
+        release();
     }
 }

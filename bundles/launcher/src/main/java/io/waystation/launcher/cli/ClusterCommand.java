@@ -189,7 +189,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
         String port = settings.advertisedAddress() + ":" + settings.port("nameserver.port");
         return NodeLock.isHeld(home)
                 ? NodeState.read(home)
-                        .map(state -> state.roles().get(Role.NAMESERVER.word()))
+                        .map(state -> state.roles().get(Role.NAMESERVER.label()))
                         .orElse(port)
                 : port;
     }

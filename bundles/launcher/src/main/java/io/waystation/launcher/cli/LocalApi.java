@@ -37,7 +37,7 @@ public final class LocalApi {
         }
         String url =
                 NodeState.read(home)
-                        .map(state -> state.roles().get(Role.CONSOLE.word()))
+                        .map(state -> state.roles().get(Role.CONSOLE.label()))
                         .orElseThrow(
                                 () ->
                                         new StartException(

@@ -15,15 +15,15 @@ public enum Role {
      * Returns the role's name as used in {@code node.roles}, the {@code Waystation-Role} manifest
      * header and the READY line.
      */
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     public static Optional<Role> of(String label) {
-        return Arrays.stream(values()).filter(role -> role.word().equals(label)).findFirst();
+        return Arrays.stream(values()).filter(role -> role.label().equals(label)).findFirst();
     }
 
     public static List<String> labels() {
-        return Arrays.stream(values()).map(Role::word).toList();
+        return Arrays.stream(values()).map(Role::label).toList();
     }
 }

@@ -5,7 +5,7 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.backup.RestorePoint;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,8 +35,8 @@ record ClusterRestore(Home home) {
     void run(List<RestorePoint> points, long offsetGap, Restore.FileWork beforeStart)
             throws IOException {
         Path staged = home.data().resolve("groups.restoring");
-        Folders.delete(staged);
-        Folders.make(staged);
+        Directories.delete(staged);
+        Directories.create(staged);
         try {
             points.forEach(
                     point ->
@@ -45,13 +45,13 @@ record ClusterRestore(Home home) {
                                     false,
                                     offsetGap));
         } catch (WaystationException e) {
-            Folders.delete(staged);
+            Directories.delete(staged);
             throw e;
         }
         DurableFiles.replace(marker(), "");
         for (Path old : replaced()) {
             if (Files.isDirectory(old)) {
-                Folders.delete(old);
+                Directories.delete(old);
             } else {
                 Files.delete(old);
             }

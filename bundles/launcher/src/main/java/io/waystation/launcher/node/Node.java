@@ -119,7 +119,7 @@ public final class Node {
                             .daemon()
                             .name("compiler-threads")
                             .start(CompilerThreads::lowerPriority);
-            PendingRestore.carryOut(home, settings);
+            PendingRestore.runIfRequested(home, settings);
             return new Node(installation, home, settings, out, overrides).run();
         }
     }
@@ -223,7 +223,7 @@ public final class Node {
             if (installed.contains(role)) {
                 roles.add(role);
             } else {
-                LOG.info("Role {} is not part of this installation", role.word());
+                LOG.info("Role {} is not part of this installation", role.label());
             }
         }
         return roles;
@@ -235,7 +235,7 @@ public final class Node {
             return;
         }
         Map<String, String> roles = new LinkedHashMap<>();
-        endpoints.forEach((role, endpoint) -> roles.put(role.word(), endpoint));
+        endpoints.forEach((role, endpoint) -> roles.put(role.label(), endpoint));
         state = state.with(NodeState.Phase.READY, roles);
         writeState(state);
         SettingsEditor.confirm(home);

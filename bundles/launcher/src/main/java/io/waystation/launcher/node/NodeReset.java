@@ -2,7 +2,7 @@ package io.waystation.launcher.node;
 
 import io.waystation.launcher.home.Home;
 import io.waystation.spi.file.DurableFiles;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public record NodeReset(Home home) {
     public List<Move> plan() {
         Path archive = firstUnusedPath(home.data(), "reset-");
         List<Move> moves = new ArrayList<>();
-        for (Path entry : Folders.list(home.groups())) {
+        for (Path entry : Directories.list(home.groups())) {
             String name = String.valueOf(entry.getFileName());
             if (!name.contains(".")) {
                 moves.add(new Move(entry, firstUnusedPath(home.groups(), name + ".removed-")));
@@ -53,7 +53,7 @@ public record NodeReset(Home home) {
                 moves.add(new Move(entry, archive.resolve("groups").resolve(name)));
             }
         }
-        for (Path entry : Folders.list(home.data())) {
+        for (Path entry : Directories.list(home.data())) {
             String name = String.valueOf(entry.getFileName());
             if (!UNAFFECTED.matcher(name).matches()) {
                 moves.add(new Move(entry, archive.resolve(name)));
@@ -79,7 +79,7 @@ public record NodeReset(Home home) {
         DurableFiles.delete(home.data().resolve(isNewCluster ? REJOINING : NEW_NODE));
         DurableFiles.delete(home.membership());
         for (Move move : plan()) {
-            Folders.make(move.target().resolve("..").normalize());
+            Directories.create(move.target().resolve("..").normalize());
             DurableFiles.move(move.source(), move.target());
         }
         OfflineAudit.append(home, "RESET_NODE", node, "newCluster=" + isNewCluster);

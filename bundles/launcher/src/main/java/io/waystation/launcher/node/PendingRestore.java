@@ -9,7 +9,7 @@ import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.RestoreLog;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ final class PendingRestore {
 
     private PendingRestore() {}
 
-    static void carryOut(Home home, Settings settings) throws IOException {
+    static void runIfRequested(Home home, Settings settings) throws IOException {
         new ClusterRestore(home).requireComplete();
         ClusterRecovery.requireComplete(home);
         Path request = home.data().resolve("restore");
@@ -80,6 +80,6 @@ final class PendingRestore {
 
     /** Returns whether the broker has yet to replay a restored log, which can take hours. */
     static boolean isReplayDue(Home home) {
-        return Folders.list(home.groups()).stream().map(RestoreLog::in).anyMatch(Files::exists);
+        return Directories.list(home.groups()).stream().map(RestoreLog::in).anyMatch(Files::exists);
     }
 }

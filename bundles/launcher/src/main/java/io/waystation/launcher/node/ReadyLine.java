@@ -22,7 +22,7 @@ public final class ReadyLine {
         for (Role role : Role.values()) {
             String endpoint = endpoints.get(role);
             if (endpoint != null) {
-                line.append(' ').append(role.word()).append('=').append(endpoint);
+                line.append(' ').append(role.label()).append('=').append(endpoint);
             }
         }
         return line.toString();

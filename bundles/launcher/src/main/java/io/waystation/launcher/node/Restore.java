@@ -9,7 +9,7 @@ import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import org.jspecify.annotations.Nullable;
 
@@ -162,7 +162,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
      * other data, such as a removed replica.
      */
     private List<String> storedGroups() {
-        return Folders.list(home.groups()).stream()
+        return Directories.list(home.groups()).stream()
                 .filter(Files::isDirectory)
                 .map(path -> path.getFileName().toString())
                 .filter(name -> !name.contains("."))
@@ -184,7 +184,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                 ? new ClusterRestore(home).replaced()
                 : backups.stream()
                         .map(this::target)
-                        .filter(store -> !Folders.list(store).isEmpty())
+                        .filter(store -> !Directories.list(store).isEmpty())
                         .toList();
     }
 

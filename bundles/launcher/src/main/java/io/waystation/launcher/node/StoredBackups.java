@@ -44,7 +44,7 @@ public final class StoredBackups {
                                         .filter(backup -> !backup.origin().isConfirmed())
                                         .map(
                                                 backup ->
-                                                        backup.folder()
+                                                        backup.directory()
                                                                 + " was written without a master.")
                                         .toList());
     }

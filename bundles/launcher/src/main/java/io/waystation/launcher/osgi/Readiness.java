@@ -95,7 +95,7 @@ public final class Readiness {
         String roles =
                 expected.stream()
                         .filter(role -> !ready.contains(role))
-                        .map(Role::word)
+                        .map(Role::label)
                         .collect(Collectors.joining(", "));
         List<String> waiting = components.waiting();
         LOG.warn(

@@ -86,7 +86,7 @@ public final class SettingsPublisher {
             update(PID_PREFIX + name, properties);
         }
         for (Role role : settings.roles()) {
-            update(PID_PREFIX + role.word(), properties);
+            update(PID_PREFIX + role.label(), properties);
         }
     }
 

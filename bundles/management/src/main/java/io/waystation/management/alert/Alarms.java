@@ -42,7 +42,7 @@ public final class Alarms {
      * @throws ManagementException INVALID if no receiver is configured, FAILED if a receiver does
      *     not accept the notification
      */
-    public void tellTest() {
+    public void sendTestNotification() {
         context.change(
                 TEST_NOTIFICATION,
                 new Change("", "", ""),

@@ -23,7 +23,7 @@ public record AlertsApi(Alarms alarms, ClusterSettings settings) {
             summary = "Sends a test notification to every receiver",
             lenient = true)
     void test() {
-        alarms.tellTest();
+        alarms.sendTestNotification();
     }
 
     @Endpoint(

@@ -119,7 +119,7 @@ public enum Setting {
     }
 
     /** Returns the default value. */
-    public String initial() {
+    public String defaultValue() {
         return declaration.defaultText();
     }
 
@@ -128,7 +128,7 @@ public enum Setting {
     }
 
     String in(KeyValues shared) {
-        return shared.values().getOrDefault(key(), initial());
+        return shared.values().getOrDefault(key(), defaultValue());
     }
 
     public long numberIn(KeyValues shared) {

@@ -32,7 +32,7 @@ record OperatorApi(Operator operator) {
             action = "SEE_THREADS",
             summary = "Returns this node's thread dump and metrics")
     NodeDiagnostics diagnostics() {
-        return new NodeDiagnostics(operator.diagnosis().threads(), operator.metrics());
+        return new NodeDiagnostics(operator.diagnostics().threads(), operator.metrics());
     }
 
     @Endpoint(

@@ -68,13 +68,13 @@ public record RoleChange(
                 before,
                 election.cause().name(),
                 election.votes().agreed(),
-                election.votes().of(),
+                election.votes().total(),
                 text(times.lost()),
                 text(times.noticed()),
                 text(times.elected()),
                 text(times.served()),
                 isKnown ? Math.max(0, times.served() - times.lost()) : -1,
-                election.cutOff().entrySet().stream()
+                election.truncated().entrySet().stream()
                         .map(cut -> cut.getKey() + "=" + cut.getValue())
                         .toList());
     }

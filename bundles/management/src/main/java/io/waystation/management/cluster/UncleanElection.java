@@ -3,7 +3,7 @@ package io.waystation.management.cluster;
 import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.GroupRecord.Phase;
-import io.waystation.controller.Loss;
+import io.waystation.controller.LossEstimate;
 import io.waystation.controller.ReplicaView;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -92,12 +92,12 @@ public record UncleanElection(
                         .filter(replica -> replica.node().equals(to))
                         .mapToLong(replica -> Math.max(0, replica.committed()))
                         .sum();
-        Loss loss = Loss.of(record, view.lastWords(), candidate, committed);
+        LossEstimate loss = LossEstimate.of(record, view.lastReports(), candidate, committed);
         return new UncleanElection(
                 reported.name(),
                 to,
                 reported.inSync().stream().filter(node -> !node.equals(to)).toList(),
-                loss.messagesHeard(),
+                loss.messagesReported(),
                 loss.messagesMax(),
                 record.version(),
                 "");
@@ -114,7 +114,7 @@ public record UncleanElection(
             return NOT_ELECTED_HERE;
         }
         String others =
-                record.wanted().stream()
+                record.desiredMembers().stream()
                         .map(NodeId::value)
                         .filter(node -> !node.equals(survivor.get()))
                         .collect(Collectors.joining(","));
@@ -129,7 +129,7 @@ public record UncleanElection(
      * be elected.
      */
     private static String reasonUnnecessary(GroupRecord group, List<NodeId> reachable) {
-        List<NodeId> complete = reachable.stream().filter(group::hasAll).toList();
+        List<NodeId> complete = reachable.stream().filter(group::hasAllCommitted).toList();
         NodeId master = group.master();
         if (master != null && complete.contains(master)) {
             return master + " is master";
@@ -138,7 +138,7 @@ public record UncleanElection(
             return complete.getFirst() + " has every message and will be elected automatically";
         }
         return group.phase() != Phase.SETTLED
-                        && group.isAllBack()
+                        && group.haveAllReturned()
                         && reachable.containsAll(group.inSync())
                 ? "all in-sync replicas are back; the longest log is elected automatically"
                 : "";

@@ -191,10 +191,11 @@ public final class ClusterConfiguration {
         List<String> effects = new ArrayList<>(NetworkTable.effects(now, next));
         effects.addAll(
                 view.state().groups().values().stream()
-                        .filter(group -> !next.ofGroup(group.group()).equals(group.options()))
+                        .filter(group -> !next.groupOptions(group.group()).equals(group.options()))
                         .flatMap(
                                 group ->
-                                        OptionEffects.of(view, group, next.ofGroup(group.group()))
+                                        OptionEffects.of(
+                                                view, group, next.groupOptions(group.group()))
                                                 .stream())
                         .toList());
         return new ConfigurationPlan(now.revision(), changes, effects);
@@ -287,14 +288,15 @@ public final class ClusterConfiguration {
 
     private static long revision(long seenRevision, Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Done done -> done.now().revision();
-            case Outcome.Overtaken overtaken ->
+            case Outcome.Applied done -> done.current().revision();
+            case Outcome.Conflict overtaken ->
                     throw new ManagementException(
                             Reason.CONFLICT,
                             "Revision %s is no longer the latest; changes since then: %s"
                                     .formatted(
                                             seenRevision,
-                                            revisions(overtaken.now().since(seenRevision)).stream()
+                                            revisions(overtaken.current().since(seenRevision))
+                                                    .stream()
                                                     .map(ConfigurationRevision::describe)
                                                     .collect(Collectors.joining("; "))));
         };

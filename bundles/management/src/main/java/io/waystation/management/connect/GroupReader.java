@@ -278,7 +278,7 @@ public final class GroupReader {
                 group.leftInDoubt().contains(member)
                         || (inSync
                                 && isKnown
-                                && !group.hasAll(member)
+                                && !group.hasAllCommitted(member)
                                 && group.phase() == GroupRecord.Phase.SETTLED));
     }
 

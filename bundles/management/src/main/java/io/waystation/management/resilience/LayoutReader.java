@@ -186,7 +186,7 @@ public final class LayoutReader {
                         .toList();
         return new GroupLayout(
                 group.name(),
-                record.wanted().stream().map(NodeId::value).toList(),
+                record.desiredMembers().stream().map(NodeId::value).toList(),
                 inSync,
                 inSync.contains(group.master()) ? group.master() : "",
                 options,

@@ -472,11 +472,11 @@ public final class Management {
     /**
      * Signs in again the user who restarted this node.
      *
-     * @param secret the token from {@link Operator#returnTicket}
+     * @param secret the token from {@link Operator#issueResumeToken}
      * @param from the client's address
      * @return the operator, or empty if the token is no longer valid
      */
-    public Optional<Operator> comeBack(String secret, String from) {
+    public Optional<Operator> resumeSession(String secret, String from) {
         return resumeToken
                 .redeem(secret, accounts::find)
                 .map(

@@ -95,7 +95,7 @@ public final class Operator {
     private final Upgrades upgrades;
     private final RollingUpgrades rollingUpgrades;
     private final Resilience resilience;
-    private final Diagnostics diagnosis;
+    private final Diagnostics diagnostics;
     private final ClusterConfiguration configuration;
     private final Zones zones;
     private final Backups backups;
@@ -160,7 +160,7 @@ public final class Operator {
                         parts.nodeAlarms());
         rollingUpgrades = new RollingUpgrades(context, layouts, parts.container());
         resilience = new Resilience(context, layouts, configuration, nodes);
-        diagnosis = new Diagnostics(context, parts.logDirectory());
+        diagnostics = new Diagnostics(context, parts.logDirectory());
         backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
         history = new History(context, parts.history());
         alarms = new Alarms(context, parts.alarms(), parts.shared());
@@ -300,8 +300,8 @@ public final class Operator {
         return upgrades;
     }
 
-    public Diagnostics diagnosis() {
-        return diagnosis;
+    public Diagnostics diagnostics() {
+        return diagnostics;
     }
 
     public ClusterConfiguration configuration() {
@@ -413,7 +413,7 @@ public final class Operator {
      * @return a secret that signs the user in once after the restart
      * @throws ManagementException NOT_SIGNED_IN if this session has ended
      */
-    public String returnTicket() {
+    public String issueResumeToken() {
         return resumeToken.issue(
                 guard.account(session)
                         .orElseThrow(

@@ -70,12 +70,12 @@ public final class NodeSetup {
     }
 
     /** Returns whether the node is standalone, and so can still create or join a cluster. */
-    public boolean isAlone() {
+    public boolean isStandalone() {
         return self.isStandalone();
     }
 
     /** Returns the node's current setup. */
-    public NodeChoice now() {
+    public NodeChoice current() {
         return context.read(SET_UP_NODE, () -> plan().choice());
     }
 
@@ -99,7 +99,7 @@ public final class NodeSetup {
     }
 
     private Map<String, String> changes(NodeChoice desired) {
-        if (isAlone()
+        if (isStandalone()
                 && !desired.invitation().isEmpty()
                 && tls.isEnforced()
                 && !plan().of("tls.mode").equals(TlsPolicy.ENFORCING.label())) {
@@ -123,7 +123,7 @@ public final class NodeSetup {
                 SET_UP_NODE,
                 new Change(desired.name(), self.id(), String.join(", ", preview(desired).keySet())),
                 () -> {
-                    if (isAlone() && desired.invitation().isEmpty()) {
+                    if (isStandalone() && desired.invitation().isEmpty()) {
                         tls.admin().createAuthority();
                     }
                     Map<String, String> after = settings.change(changes(desired));

@@ -26,13 +26,13 @@ public record NodeSetupApi(NodeSetup setup) {
             action = "SET_UP_NODE",
             summary = "Returns this node's setup, and why the last one was rolled back")
     SetupState get() {
-        NodeChoice now = setup.now();
+        NodeChoice now = setup.current();
         return new SetupState(
                 now.name(),
                 now.zone(),
                 now.address(),
                 now.strategy(),
-                setup.isAlone(),
+                setup.isStandalone(),
                 setup.refusal());
     }
 
@@ -47,7 +47,7 @@ public record NodeSetupApi(NodeSetup setup) {
             @Nullable String strategy,
             @Default("") String invitation,
             @Default("false") boolean preview) {
-        NodeChoice now = setup.now();
+        NodeChoice now = setup.current();
         NodeChoice wanted =
                 new NodeChoice(
                         Objects.requireNonNullElse(name, now.name()),

@@ -59,7 +59,7 @@ public final class Controller {
      * voters has received.
      */
     public Optional<ControllerView> wideView() {
-        return call(MastershipAdmin.class, MastershipAdmin::wideView);
+        return call(MastershipAdmin.class, MastershipAdmin::quorumView);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class Controller {
                         MastershipAdmin.class,
                         admin -> {
                             GroupName group = new GroupName(name);
-                            admin.orderHandOver(group, new NodeId(from), new NodeId(to));
+                            admin.requestHandOver(group, new NodeId(from), new NodeId(to));
                             return CompletableFuture.completedFuture(group);
                         });
     }
@@ -114,7 +114,7 @@ public final class Controller {
                         MastershipAdmin.class,
                         admin -> {
                             GroupName name = new GroupName(group);
-                            admin.explain(
+                            admin.recordCause(
                                     name,
                                     Term.of(
                                             Integer.parseInt(term[0]),

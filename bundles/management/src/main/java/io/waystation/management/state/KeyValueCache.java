@@ -181,7 +181,7 @@ public final class KeyValueCache {
         KeyValues.Result result =
                 current.apply(new ChangeKeyValues(random.nextLong(), seenRevision, changes));
         if (result.verdict() == Verdict.INVALID) {
-            throw new ManagementException(Reason.INVALID, KeyValues.TOO_MUCH);
+            throw new ManagementException(Reason.INVALID, KeyValues.LIMIT_EXCEEDED_MESSAGE);
         }
         install(readSequence.incrementAndGet(), result.keyValues());
         return result.verdict() == Verdict.CONFIRMED;

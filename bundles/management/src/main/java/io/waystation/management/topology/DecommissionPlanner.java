@@ -61,7 +61,7 @@ final class DecommissionPlanner {
         }
         for (BrokerGroup group : groups) {
             GroupRecord record = state.group(new GroupName(group.name()));
-            if (record != null && record.wanted().contains(node)) {
+            if (record != null && record.desiredMembers().contains(node)) {
                 planReplica(group, record);
             }
         }
@@ -82,7 +82,7 @@ final class DecommissionPlanner {
     }
 
     private void planReplica(BrokerGroup group, GroupRecord record) {
-        List<NodeId> staying = new ArrayList<>(staying(record.wanted()));
+        List<NodeId> staying = new ArrayList<>(staying(record.desiredMembers()));
         NodeId next = selector.next(staying, isCandidate.and(NodeInfo::isBroker)).orElse(null);
         if (next == null) {
             steps.add(Kind.DROP_REPLICA.with(group.name(), node, staying.size()));

@@ -167,7 +167,8 @@ public final class NodeLifecycle {
             obstacles.add("The broker role requires the nameserver role");
         }
         for (GroupRecord group : state.groups().values()) {
-            if (!group.members().contains(node.id()) && !group.wanted().contains(node.id())) {
+            if (!group.members().contains(node.id())
+                    && !group.desiredMembers().contains(node.id())) {
                 continue;
             }
             if (!roles.contains("broker")) {
@@ -181,7 +182,7 @@ public final class NodeLifecycle {
             ZoneRequirement.violation(
                             group,
                             state.topology().nodes().values().stream()
-                                    .filter(each -> group.wanted().contains(each.id()))
+                                    .filter(each -> group.desiredMembers().contains(each.id()))
                                     .map(each -> each.equals(node) ? profile.zone() : each.zone()))
                     .ifPresent(obstacles::add);
         }

@@ -35,12 +35,16 @@ record NodeSelector(ControllerState state, Predicate<NodeId> isReachable) {
                                         (NodeInfo node) ->
                                                 Collections.frequency(zones, node.zone()))
                                 .thenComparing(
-                                        node -> count(group -> group.wanted().contains(node.id())))
+                                        node ->
+                                                count(
+                                                        group ->
+                                                                group.desiredMembers()
+                                                                        .contains(node.id())))
                                 .thenComparing(
                                         node ->
                                                 count(
                                                         group ->
-                                                                group.wanted()
+                                                                group.desiredMembers()
                                                                         .getFirst()
                                                                         .equals(node.id())))
                                 .thenComparing(NodeInfo::id))

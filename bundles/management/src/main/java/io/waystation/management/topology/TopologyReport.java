@@ -79,7 +79,7 @@ public record TopologyReport(
                 name.value(),
                 group.members().stream().map(NodeId::value).toList(),
                 state.configuration()
-                        .ofGroup(name)
+                        .groupOptions(name)
                         .getOrDefault(GroupOptions.STRATEGY, group.initialStrategy()),
                 group.members().stream()
                         .map(node -> state.topology().port(node, name))

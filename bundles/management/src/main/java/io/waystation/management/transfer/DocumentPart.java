@@ -35,7 +35,7 @@ record DocumentPart(Controller controller, Predicate<String> keys) {
         if (!changes.isEmpty()
                 && controller.document(
                                 document -> document.change(current.revision(), author, changes))
-                        instanceof ConfigurationDocument.Outcome.Overtaken) {
+                        instanceof ConfigurationDocument.Outcome.Conflict) {
             throw new ManagementException(
                     Reason.FAILED, "The configuration was changed concurrently");
         }

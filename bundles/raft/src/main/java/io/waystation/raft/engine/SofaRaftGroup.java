@@ -125,7 +125,7 @@ final class SofaRaftGroup implements RaftGroup {
     }
 
     @Override
-    public Set<NodeId> holding(long index) {
+    public Set<NodeId> replicatedTo(long index) {
         RaftMember self = options.self();
         return isLeader()
                 ? member.changes()
@@ -143,7 +143,7 @@ final class SofaRaftGroup implements RaftGroup {
     }
 
     @Override
-    public void change(RaftMembers members) {
+    public void changeMembers(RaftMembers members) {
         member.changes().change(members);
     }
 

@@ -2,7 +2,7 @@ package io.waystation.store.lmdb;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -31,7 +31,7 @@ final class DirectoryLock implements AutoCloseable {
      */
     static DirectoryLock acquire(Path directory) {
         try {
-            Folders.make(directory);
+            Directories.create(directory);
             FileChannel channel =
                     FileChannel.open(
                             directory.resolve(NAME),

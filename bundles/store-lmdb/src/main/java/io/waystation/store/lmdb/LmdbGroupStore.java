@@ -20,7 +20,7 @@ import io.waystation.spi.store.StoreStatus;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupBase;
 import io.waystation.store.lmdb.backup.BackupWriter;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.index.LogGaps;
 import io.waystation.store.lmdb.index.StoreProgress;
@@ -112,7 +112,7 @@ final class LmdbGroupStore implements GroupStore {
         cleanups.push(maintenanceExecutor::shutdown);
         StateMeta meta = stateEnvironment.meta();
         if (meta.isResetPending()) {
-            Folders.delete(directory.resolve(SEGMENTS));
+            Directories.delete(directory.resolve(SEGMENTS));
             stateEnvironment.reset(meta);
         }
         Segments segments =
@@ -185,7 +185,7 @@ final class LmdbGroupStore implements GroupStore {
                     directory.resolve("state") + " is missing or older than the first segment");
         }
         Path journal = directory.resolve(JOURNAL);
-        if (stored > 0 && Folders.list(journal).isEmpty() && !Snapshot.isIn(directory)) {
+        if (stored > 0 && Directories.list(journal).isEmpty() && !Snapshot.isIn(directory)) {
             throw health.damaged(journal + " is missing, and with it the newest messages");
         }
     }

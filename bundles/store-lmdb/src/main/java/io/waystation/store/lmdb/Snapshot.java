@@ -3,7 +3,7 @@ package io.waystation.store.lmdb;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.Segments;
 import io.waystation.store.lmdb.state.StateEnvironment;
 
@@ -58,14 +58,14 @@ final class Snapshot {
             throw new FileAlreadyExistsException(target.toString());
         }
         Path temporary = temporaryPath(target);
-        Folders.delete(temporary);
-        Folders.make(temporary);
+        Directories.delete(temporary);
+        Directories.create(temporary);
         // A segment that the copied state lists may be dropped before it is copied, but its files
         // are not deleted until the snapshot is complete.
         state.copyTo(temporary.resolve("state"));
         segments.copyTo(temporary.resolve("segments"));
         Files.createFile(temporary.resolve(MARKER_FILE));
-        Folders.fsync(temporary);
+        Directories.fsync(temporary);
         DurableFiles.move(temporary, target);
     }
 
@@ -75,8 +75,8 @@ final class Snapshot {
 
     /** Deletes a snapshot, including any temporary directory that a crash left behind. */
     static void remove(Path target) {
-        Folders.delete(temporaryPath(target));
-        Folders.delete(target);
+        Directories.delete(temporaryPath(target));
+        Directories.delete(target);
     }
 
     /** Returns whether a directory contains a snapshot that has never been opened. */
@@ -88,7 +88,7 @@ final class Snapshot {
     static void clearMarker(Path directory) {
         try {
             if (Files.deleteIfExists(directory.resolve(MARKER_FILE))) {
-                Folders.fsync(directory);
+                Directories.fsync(directory);
             }
         } catch (IOException failed) {
             throw new WaystationException(

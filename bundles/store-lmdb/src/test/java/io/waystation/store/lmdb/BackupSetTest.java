@@ -16,7 +16,7 @@ import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupSet;
 import io.waystation.store.lmdb.backup.LmdbBackupArchive;
 import io.waystation.store.lmdb.backup.RestorePoint;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,7 +87,7 @@ final class BackupSetTest {
     @Test
     void doesNotMistakePartialCopyForBackupOfEarlierRelease() throws IOException {
         writeSet();
-        Folders.delete(set.resolve("g2"));
+        Directories.delete(set.resolve("g2"));
         Files.delete(manifest);
         assertRefused("backup.manifest is missing");
     }
@@ -101,7 +101,7 @@ final class BackupSetTest {
 
         write("g3", true);
         assertRefused("g3 does not belong");
-        Folders.delete(set.resolve("g2"));
+        Directories.delete(set.resolve("g2"));
         Files.move(set.resolve("g3"), set.resolve("g2"));
         assertRefused("g2/manifest is corrupt or belongs to another backup");
     }
@@ -146,7 +146,7 @@ final class BackupSetTest {
     void aFailedBackupFreesItsDirectoryUnlessItHoldsAGroup() {
         archive.begin(set, GROUPS);
         archive.abandon(set);
-        assertEquals(List.of(), Folders.list(set));
+        assertEquals(List.of(), Directories.list(set));
 
         archive.begin(set, GROUPS);
         write("g1", true);

@@ -13,7 +13,7 @@ import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.backup.Backup;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,11 +76,12 @@ final class BackupTest {
         BackupSummary summary = createBackup(backup);
         Path store = directory.resolve("group");
         assertTrue(
-                Folders.list(store.resolve("segments")).size() > 1,
+                Directories.list(store.resolve("segments")).size() > 1,
                 "the test needs several segments");
         assertTrue(
-                Folders.list(store).stream().noneMatch(path -> path.toString().contains("backup")));
-        Folders.delete(store);
+                Directories.list(store).stream()
+                        .noneMatch(path -> path.toString().contains("backup")));
+        Directories.delete(store);
 
         Backup found = Backup.in(directory.resolve("backup")).getFirst();
         assertEquals(ORIGIN, found.origin());
@@ -104,7 +105,7 @@ final class BackupTest {
             StoreFeeder.applyRemaining(again);
             assertEquals(MESSAGES, StoreReads.queue(again, QUEUE, 0).size());
         }
-        assertEquals(List.of(backup, store), Folders.list(directory));
+        assertEquals(List.of(backup, store), Directories.list(directory));
     }
 
     @Test
@@ -122,9 +123,9 @@ final class BackupTest {
                     store.backup(next, base, ORIGIN, (bytes, total) -> copied[0] = bytes);
             assertTrue(copied[0] < summary.bytes() - (1 << 20), () -> copied[0] + " of " + summary);
         }
-        Path oldest = Folders.list(next.resolve("segments")).getFirst().resolve("data.mdb");
+        Path oldest = Directories.list(next.resolve("segments")).getFirst().resolve("data.mdb");
         assertTrue(Files.isSameFile(oldest, base.resolve(next.relativize(oldest))));
-        Folders.delete(base);
+        Directories.delete(base);
         assertEquals(MESSAGES + 10, Backup.in(next).getFirst().verify());
     }
 

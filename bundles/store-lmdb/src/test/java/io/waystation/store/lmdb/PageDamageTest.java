@@ -15,7 +15,7 @@ import io.waystation.spi.store.QueueIndex.Limits;
 import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.backup.Backup;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.powercut.JavaCommand;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -75,8 +75,8 @@ final class PageDamageTest {
         try (LmdbGroupStore store = open()) {
             RetentionTest.await(() -> store.sources().segments().all()[0].isSealed());
         }
-        sealed = Folders.list(group.resolve("segments")).getFirst().resolve("data.mdb");
-        active = Folders.list(group.resolve("segments")).getLast().resolve("data.mdb");
+        sealed = Directories.list(group.resolve("segments")).getFirst().resolve("data.mdb");
+        active = Directories.list(group.resolve("segments")).getLast().resolve("data.mdb");
     }
 
     @ParameterizedTest(name = "with checksums: {0}")
@@ -240,7 +240,7 @@ final class PageDamageTest {
             assertEquals(List.of("0=later"), StoreReads.queue(store, MessageEntry.queue(2, 0), 0));
             assertTrue(store.damage().isPresent());
         }
-        assertEquals(3, Folders.list(group.resolve("segments")).size());
+        assertEquals(3, Directories.list(group.resolve("segments")).size());
     }
 
     @ParameterizedTest
@@ -252,7 +252,7 @@ final class PageDamageTest {
 
     @Test
     void aDamagedSegmentIsKeptWhenTheStateIsLostToo() throws IOException {
-        Folders.delete(group.resolve("state"));
+        Directories.delete(group.resolve("state"));
         zero(sealed, 0);
         assertThrows(StoreDamagedException.class, () -> open().close());
         assertTrue(Files.exists(sealed));
@@ -292,7 +292,7 @@ final class PageDamageTest {
             } catch (StoreDamagedException found) {
                 assertTrue(found.getMessage().contains(group.toString()), found.getMessage());
             }
-            Folders.delete(group);
+            Directories.delete(group);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb;
 
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.powercut.DiskImage;
 import io.waystation.store.lmdb.powercut.DiskOperation;
 import io.waystation.store.lmdb.powercut.JavaCommand;
@@ -96,7 +96,7 @@ record PowerCutRecording(Path disk, long seed, String flush, List<Phase> phases)
         before.add(POWER_CUT);
         Files.write(events, before);
         DiskImage image = cut.image(random);
-        Folders.delete(disk);
+        Directories.delete(disk);
         image.writeTo(disk, disk);
         return image;
     }
@@ -165,7 +165,7 @@ record PowerCutRecording(Path disk, long seed, String flush, List<Phase> phases)
      * randomly kept, deleted or filled with garbage.
      */
     Path write(CrashImage image, Path directory) throws IOException {
-        Folders.delete(directory);
+        Directories.delete(directory);
         image.disk.writeTo(disk, directory);
         for (Path path : new TreeSet<>(image.disk.files().keySet())) {
             if (path.endsWith(LOCK_FILE)) {

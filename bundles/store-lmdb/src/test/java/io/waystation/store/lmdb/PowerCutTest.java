@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.waystation.store.lmdb.PowerCutRecording.CrashImage;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.powercut.JavaCommand;
 import io.waystation.store.lmdb.powercut.StraceLog;
 
@@ -54,7 +54,7 @@ final class PowerCutTest {
 
     @BeforeAll
     static void record() throws IOException, InterruptedException {
-        skipReason = StraceLog.whyNot();
+        skipReason = StraceLog.unavailableReason();
         if (!skipReason.isEmpty()) {
             System.out.println("Skipped: no power cuts of the whole store, because " + skipReason);
             return;
@@ -78,7 +78,7 @@ final class PowerCutTest {
     static void delete() {
         recordings.clear();
         if (skipReason.isEmpty()) {
-            Folders.delete(directory);
+            Directories.delete(directory);
         }
     }
 
@@ -163,7 +163,7 @@ final class PowerCutTest {
             throws IOException, InterruptedException {
         PowerCutRecording recording = recording("sync");
         Path images = directory.resolve("images");
-        Folders.delete(images);
+        Directories.delete(images);
         List<String> arguments = new ArrayList<>(List.of("" + SEED));
         recording.forEachImage(
                 fault,

@@ -10,7 +10,7 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.PowerCutScript.Entry;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -116,7 +116,7 @@ final class SnapshotTest {
             store.snapshot(copy);
             assertThrows(WaystationException.class, () -> store.snapshot(copy));
         }
-        assertEquals(List.of(copy, directory.resolve("group")), Folders.list(directory));
+        assertEquals(List.of(copy, directory.resolve("group")), Directories.list(directory));
     }
 
     /**
@@ -139,8 +139,8 @@ final class SnapshotTest {
         try (LmdbGroupStore store = open()) {
             writeMoreSegmentsThan(3, store);
         }
-        Path missing = Folders.list(directory.resolve("group").resolve("segments")).get(1);
-        Folders.delete(missing);
+        Path missing = Directories.list(directory.resolve("group").resolve("segments")).get(1);
+        Directories.delete(missing);
         try (GroupStore store = open()) {
             assertTrue(store.damage().orElseThrow().problem().contains(missing.toString()));
             assertThrows(
@@ -156,8 +156,8 @@ final class SnapshotTest {
             store.snapshot(copy);
         }
         open(copy).close();
-        Folders.delete(copy.resolve("journal"));
-        Folders.delete(directory.resolve("group").resolve("journal"));
+        Directories.delete(copy.resolve("journal"));
+        Directories.delete(directory.resolve("group").resolve("journal"));
         for (Path lacking : List.of(copy, directory.resolve("group"))) {
             WaystationException refused =
                     assertThrows(WaystationException.class, () -> open(lacking));

@@ -12,21 +12,21 @@ final class AckTracker {
     /** The proposed records that may be acknowledged before they are committed. */
     private final Deque<Proposed> pending = new ArrayDeque<>();
 
-    private Promise mode;
-    private Promise nextMode;
+    private AckMode mode;
+    private AckMode nextMode;
 
     /** The last index that was written before the latest mode change. */
     private long barrierIndex;
 
     private record Proposed(long index, long endPosition) {}
 
-    AckTracker(Promise mode) {
+    AckTracker(AckMode mode) {
         this.mode = mode;
         this.nextMode = mode;
     }
 
     /** Returns the acknowledgement mode that is in effect. */
-    Promise mode() {
+    AckMode mode() {
         return mode;
     }
 
@@ -36,20 +36,20 @@ final class AckTracker {
      *
      * @param lastIndex the last index of the log
      */
-    void changeMode(Promise requested, long lastIndex) {
+    void changeMode(AckMode requested, long lastIndex) {
         if (requested == nextMode) {
             return;
         }
         nextMode = requested;
         barrierIndex = lastIndex;
-        if (requested == Promise.ALL_IN_SYNC) {
+        if (requested == AckMode.ALL_IN_SYNC) {
             mode = requested;
             pending.clear();
         }
     }
 
     void proposed(long index, long endPosition) {
-        if (nextMode == Promise.MASTER_ONLY) {
+        if (nextMode == AckMode.MASTER_ONLY) {
             pending.addLast(new Proposed(index, endPosition));
         }
     }
@@ -65,7 +65,7 @@ final class AckTracker {
      * index.
      */
     boolean hasDue(long durableIndex) {
-        return mode == Promise.MASTER_ONLY
+        return mode == AckMode.MASTER_ONLY
                 && !pending.isEmpty()
                 && pending.getFirst().index() <= durableIndex;
     }

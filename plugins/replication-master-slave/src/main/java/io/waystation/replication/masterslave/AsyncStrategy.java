@@ -19,16 +19,16 @@ public final class AsyncStrategy implements ReplicationStrategy {
 
     @Override
     public String name() {
-        return Promise.MASTER_ONLY.strategy();
+        return AckMode.MASTER_ONLY.strategy();
     }
 
     @Override
     public boolean canActAs(String strategy) {
-        return Promise.of(strategy).isPresent();
+        return AckMode.of(strategy).isPresent();
     }
 
     @Override
     public Replica open(ReplicaContext context) {
-        return new MasterSlaveReplica(context, Promise.MASTER_ONLY);
+        return new MasterSlaveReplica(context, AckMode.MASTER_ONLY);
     }
 }

@@ -41,7 +41,7 @@ final class MasterRole implements Role {
 
     private final ReplicaContext context;
     private final LocalLog log;
-    private final Promise defaultAckMode;
+    private final AckMode defaultAckMode;
     private final AckTracker acks;
     private final Term term;
     private final boolean isLossless;
@@ -65,12 +65,12 @@ final class MasterRole implements Role {
      * @param defaultAckMode the acknowledgement mode to use if a decision names no strategy
      * @param election the decision that made this node the master
      * @param disconnectedNodes the nodes that are known to be disconnected
-     * @param isLossless the result of {@link Succession#isLossless} for this term
+     * @param isLossless the result of {@link LosslessElectionTracker#isLossless} for this term
      */
     MasterRole(
             ReplicaContext context,
             LocalLog log,
-            Promise defaultAckMode,
+            AckMode defaultAckMode,
             GroupDecision election,
             Set<NodeId> disconnectedNodes,
             boolean isLossless) {
@@ -422,7 +422,7 @@ final class MasterRole implements Role {
     }
 
     private @Nullable String refusal(Set<NodeId> replicas) {
-        return acks.mode() == Promise.ALL_IN_SYNC ? quorum.refusal(replicas) : null;
+        return acks.mode() == AckMode.ALL_IN_SYNC ? quorum.refusal(replicas) : null;
     }
 
     private void checkQuorum(Set<NodeId> replicas) {
@@ -434,7 +434,7 @@ final class MasterRole implements Role {
 
     private void updateZoneAlarm() {
         GroupDecision decision = inSync.confirmed();
-        boolean applies = !hasLeft && defaultAckMode.overriddenBy(decision) == Promise.ALL_IN_SYNC;
+        boolean applies = !hasLeft && defaultAckMode.overriddenBy(decision) == AckMode.ALL_IN_SYNC;
         if (applies && !quorum.zones().isMetBy(decision.inSync())) {
             context.listener().alarms().raise(quorum.zones().alarm());
         } else {
@@ -502,7 +502,7 @@ final class MasterRole implements Role {
      * has been elected.
      */
     private boolean needsLease() {
-        return acks.mode() == Promise.MASTER_ONLY || isSoleReplica(inSync.requiredForCommit());
+        return acks.mode() == AckMode.MASTER_ONLY || isSoleReplica(inSync.requiredForCommit());
     }
 
     private boolean holdsLease() {

@@ -31,9 +31,9 @@ final class MasterSlaveReplica implements Replica {
     static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final ReplicaContext context;
-    private final Promise defaultAckMode;
+    private final AckMode defaultAckMode;
     private final LocalLog log;
-    private final Succession succession;
+    private final LosslessElectionTracker succession;
     private final Set<NodeId> disconnectedNodes = new TreeSet<>();
     private final AtomicReference<@Nullable GroupDecision> pendingDecision =
             new AtomicReference<>();
@@ -43,10 +43,10 @@ final class MasterSlaveReplica implements Replica {
     private @Nullable Scheduled nextTick;
     private boolean isClosed;
 
-    MasterSlaveReplica(ReplicaContext context, Promise defaultAckMode) {
+    MasterSlaveReplica(ReplicaContext context, AckMode defaultAckMode) {
         this.context = context;
         this.defaultAckMode = defaultAckMode;
-        this.succession = new Succession(context.node(), defaultAckMode);
+        this.succession = new LosslessElectionTracker(context.node(), defaultAckMode);
         this.log =
                 new LocalLog(
                         context.log(),
@@ -158,7 +158,7 @@ final class MasterSlaveReplica implements Replica {
             return;
         }
         decision = latest;
-        succession.decided(latest, log.isVerified());
+        succession.onDecision(latest, log.isVerified());
         if (latest.isMaster(context.node())) {
             if (role instanceof MasterRole master && master.term().equals(latest.term())) {
                 master.applyDecision(latest);

@@ -34,7 +34,7 @@ final class SlaveRole implements Role {
     private final NodeId master;
     private final Term term;
     private final long registration;
-    private final Promise ackMode;
+    private final AckMode ackMode;
     private final List<LogFrame> received = new ArrayList<>();
 
     private State state = State.MATCHING;
@@ -73,7 +73,7 @@ final class SlaveRole implements Role {
             NodeId master,
             Term term,
             long registration,
-            Promise ackMode) {
+            AckMode ackMode) {
         this.context = context;
         this.log = log;
         this.master = master;
@@ -221,7 +221,7 @@ final class SlaveRole implements Role {
     private boolean isTailUnacknowledged(Probe probe) {
         Term last = log.bounds().lastTerm();
         return probe.isLossless()
-                && ackMode == Promise.ALL_IN_SYNC
+                && ackMode == AckMode.ALL_IN_SYNC
                 && log.appliedIndex() <= probe.index()
                 && last.next().equals(term)
                 && last.equals(log.termAt(probe.index() + 1));

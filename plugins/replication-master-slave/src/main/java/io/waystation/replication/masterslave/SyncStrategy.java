@@ -19,16 +19,16 @@ public final class SyncStrategy implements ReplicationStrategy {
 
     @Override
     public String name() {
-        return Promise.ALL_IN_SYNC.strategy();
+        return AckMode.ALL_IN_SYNC.strategy();
     }
 
     @Override
     public boolean canActAs(String strategy) {
-        return Promise.of(strategy).isPresent();
+        return AckMode.of(strategy).isPresent();
     }
 
     @Override
     public Replica open(ReplicaContext context) {
-        return new MasterSlaveReplica(context, Promise.ALL_IN_SYNC);
+        return new MasterSlaveReplica(context, AckMode.ALL_IN_SYNC);
     }
 }

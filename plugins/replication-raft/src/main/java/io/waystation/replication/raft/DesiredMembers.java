@@ -90,7 +90,7 @@ final class DesiredMembers {
         Stream<RaftMembers> moreLearners =
                 announcedNumbers.entrySet().stream()
                         .filter(each -> nodes.contains(each.getKey()))
-                        .filter(each -> !now.include(each.getKey()))
+                        .filter(each -> !now.contains(each.getKey()))
                         .map(each -> new RaftMember(each.getKey(), each.getValue()))
                         .map(now::withLearner);
         return Stream.of(fewerLearners, moreVoters, fewerVoters, moreLearners)

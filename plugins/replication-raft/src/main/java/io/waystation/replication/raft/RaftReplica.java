@@ -319,7 +319,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         term = new Term(newTerm);
         withoutMasterNs = context.environment().clock().monotonicNs() - lastMasterNs;
         isMaster = true;
-        zones.leading(true);
+        zones.setLeading(true);
         context.listener().onMaster(term);
     }
 
@@ -327,7 +327,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     public void leaderStopped() {
         isMaster = false;
         context.listener().onSlave(term, null);
-        zones.leading(false);
+        zones.setLeading(false);
     }
 
     @Override

@@ -25,7 +25,7 @@ import java.util.function.LongFunction;
  * until they catch up. Under {@code refuse}, the sends in flight fail first and new ones are
  * refused.
  *
- * <p>Raft threads call {@link #committed} and {@link #leading}; the rest runs on the group's
+ * <p>Raft threads call {@link #committed} and {@link #setLeading}; the rest runs on the group's
  * executor. Raft is never queried under this object's lock, because it calls this class with its
  * own locks held.
  */
@@ -141,7 +141,7 @@ final class ZoneGate {
      * Records a change of leadership. Must be called before the broker is notified that it leads,
      * and after it is notified that it no longer does.
      */
-    synchronized void leading(boolean leads) {
+    synchronized void setLeading(boolean leads) {
         epoch++;
         isLeading = leads;
         releaseAll();

@@ -4,7 +4,7 @@ import io.waystation.drill.api.ApiClient;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.SiteLayout;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.ServerKind;
@@ -28,7 +28,7 @@ final class Deployment implements AutoCloseable {
     static final String TOPIC = "orders";
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.newDirectory();
     private final LocalCluster cluster;
     private final String first;
 
@@ -71,7 +71,7 @@ final class Deployment implements AutoCloseable {
 
     /** Runs a command on the first node. */
     void command(String... words) {
-        CommandLine.Outcome outcome = CommandLine.tell(directory.resolve(first), words);
+        CommandLine.Outcome outcome = CommandLine.runOnNode(directory.resolve(first), words);
         if (outcome.code() != 0) {
             throw new IllegalStateException(outcome.toString());
         }
@@ -118,6 +118,6 @@ final class Deployment implements AutoCloseable {
     public void close() {
         cluster.killAll();
         cluster.close();
-        Folders.delete(directory);
+        Directories.delete(directory);
     }
 }

@@ -27,7 +27,7 @@ public interface Admin extends AutoCloseable {
     void putTopic(String brokerAddress, String topic, int queues, int permission);
 
     /** Sets a consumer group's request mode for a topic to POP. Requires a 5.x client. */
-    void askByPop(String brokerAddress, String topic, String group);
+    void enablePop(String brokerAddress, String topic, String group);
 
     /**
      * Returns a consumer group's lag on a topic in messages, based on the offsets committed on the

@@ -18,7 +18,7 @@ public record Identity(String zone, String keys) {
     }
 
     /** Returns an identity that signs requests with the credentials in the given file. */
-    public static Identity by(Path keys) {
+    public static Identity withCredentials(Path keys) {
         return new Identity("", keys.toString());
     }
 }

@@ -18,7 +18,7 @@ public final class LocalSites implements AutoCloseable {
     private final Path directory;
 
     public LocalSites() throws IOException {
-        directory = ServerKind.WAYSTATION.emptyFolder();
+        directory = ServerKind.WAYSTATION.newDirectory();
     }
 
     /** Starts both sites, and returns the name servers of the READY line. */
@@ -31,7 +31,7 @@ public final class LocalSites implements AutoCloseable {
     public String cluster(String command) {
         List<String> words = new ArrayList<>(List.of(("local-cluster " + command).split(" ")));
         words.addAll(List.of("--dir", directory.toString()));
-        return output(CommandLine.runHere(words.toArray(String[]::new)));
+        return output(CommandLine.runInProcess(words.toArray(String[]::new)));
     }
 
     public Path home(String node) {
@@ -40,7 +40,7 @@ public final class LocalSites implements AutoCloseable {
 
     /** Runs a command on a node. */
     public CommandLine.Outcome run(String node, String command) {
-        return CommandLine.tell(home(node), command.split(" "));
+        return CommandLine.runOnNode(home(node), command.split(" "));
     }
 
     /** Runs a command, which must succeed, on a node and returns its JSON. */

@@ -2,7 +2,7 @@ package io.waystation.system.drill;
 
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.wire.RawConnection;
-import io.waystation.system.wire.RawConnection.Answer;
+import io.waystation.system.wire.RawConnection.Response;
 
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -48,7 +48,7 @@ final class OffsetSampler implements Runnable {
 
     private void sample(RawConnection connection, QueueRef queue) {
         long fromNs = System.nanoTime();
-        Answer response =
+        Response response =
                 connection.call(
                         QUERY_CONSUMER_OFFSET,
                         Map.of(

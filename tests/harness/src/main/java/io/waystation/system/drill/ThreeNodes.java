@@ -38,7 +38,7 @@ public final class ThreeNodes implements AutoCloseable {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Path PROGRAM = Locations.installation().resolve("bin/waystation");
 
-    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.newDirectory();
     private LocalCluster cluster;
 
     /** Prepares a cluster with one broker group, without starting it. */
@@ -89,7 +89,7 @@ public final class ThreeNodes implements AutoCloseable {
     /** Restarts the nodes one at a time with {@code local-cluster restart --rolling}. */
     public void restartRolling() {
         Outcome outcome =
-                CommandLine.runHere(
+                CommandLine.runInProcess(
                         "local-cluster",
                         "restart",
                         "--rolling",
@@ -103,8 +103,8 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /** Runs a command on a node and returns its exit code and output. */
-    public Outcome tell(String node, String... command) {
-        return CommandLine.tell(home(node), command);
+    public Outcome execute(String node, String... command) {
+        return CommandLine.runOnNode(home(node), command);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class ThreeNodes implements AutoCloseable {
      * @throws AssertionError with the command's output if it fails
      */
     public JsonNode run(String node, String... command) {
-        Outcome outcome = tell(node, withJsonOption(command));
+        Outcome outcome = execute(node, withJsonOption(command));
         if (outcome.code() != 0) {
             throw new AssertionError(List.of(command) + " failed on " + node + ": " + outcome);
         }
@@ -124,13 +124,13 @@ public final class ThreeNodes implements AutoCloseable {
      * Polls a read-only command until it succeeds, and returns its JSON output. It fails, for
      * example, while the controller has no leader. Never pass a change; use {@link #run}.
      */
-    public JsonNode ask(String node, String... command) {
+    public JsonNode query(String node, String... command) {
         String[] arguments = withJsonOption(command);
         long startNs = System.nanoTime();
-        Outcome outcome = tell(node, arguments);
+        Outcome outcome = execute(node, arguments);
         while (outcome.code() != 0) {
             pause(startNs, "a response to " + List.of(command) + ": " + outcome);
-            outcome = tell(node, arguments);
+            outcome = execute(node, arguments);
         }
         return parse(outcome);
     }
@@ -165,10 +165,10 @@ public final class ThreeNodes implements AutoCloseable {
      */
     public void awaitStable(String node) {
         long startNs = System.nanoTime();
-        JsonNode groups = ask(node, "broker-group", "list");
+        JsonNode groups = query(node, "broker-group", "list");
         while (!areStable(groups)) {
             pause(startNs, "stable groups: " + groups);
-            groups = ask(node, "broker-group", "list");
+            groups = query(node, "broker-group", "list");
         }
     }
 

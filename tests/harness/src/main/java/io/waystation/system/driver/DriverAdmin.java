@@ -81,7 +81,7 @@ final class DriverAdmin implements Admin {
     }
 
     @Override
-    public void askByPop(String brokerAddress, String topic, String group) {
+    public void enablePop(String brokerAddress, String topic, String group) {
         Method setter =
                 Arrays.stream(DefaultMQAdminExt.class.getMethods())
                         .filter(method -> method.getName().equals("setMessageRequestMode"))

@@ -65,17 +65,18 @@ public final class CommandLine {
     }
 
     /**
-     * Returns whether this machine has {@code ip} and permits {@linkplain #runApart a new network
-     * namespace}.
+     * Returns whether this machine has {@code ip} and permits {@linkplain #runInNetworkNamespace a
+     * new network namespace}.
      */
-    public static boolean canRunApart() throws IOException, InterruptedException {
+    public static boolean supportsNetworkNamespace() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(NEW_NETWORK_NAMESPACE);
         command.addAll(List.of("ip", "link"));
         return new ProcessBuilder(command).start().waitFor() == 0;
     }
 
     /** Runs the command as root of a new user and network namespace. */
-    public static Outcome runApart(String... arguments) throws IOException, InterruptedException {
+    public static Outcome runInNetworkNamespace(String... arguments)
+            throws IOException, InterruptedException {
         return run(NEW_NETWORK_NAMESPACE, Map.of(), "", arguments);
     }
 
@@ -102,7 +103,7 @@ public final class CommandLine {
      * Runs the command in this JVM, which saves almost a second of process startup per command.
      * Commands that read standard input are not supported.
      */
-    public static Outcome runHere(String... arguments) {
+    public static Outcome runInProcess(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         try {
@@ -117,9 +118,9 @@ public final class CommandLine {
     }
 
     /** Runs the command in this JVM against the node with the given home directory. */
-    public static Outcome tell(Path home, String... command) {
+    public static Outcome runOnNode(Path home, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.addAll(List.of("--home", home.toString()));
-        return runHere(all.toArray(String[]::new));
+        return runInProcess(all.toArray(String[]::new));
     }
 }

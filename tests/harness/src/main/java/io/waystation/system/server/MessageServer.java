@@ -32,7 +32,7 @@ public interface MessageServer extends AutoCloseable {
     /**
      * Waits until the current consumer offsets are persisted, so that they survive {@link #kill()}.
      */
-    void settle();
+    void awaitOffsetsPersisted();
 
     /**
      * Expires all messages except those in the newest file, until the condition is true. Then
@@ -55,7 +55,7 @@ public interface MessageServer extends AutoCloseable {
     List<Long> pids();
 
     /** Returns the server's data directory. */
-    Path folder();
+    Path directory();
 
     /** Returns the last lines of the server's output. */
     String logTail();

@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
  * every address, so run it in a network namespace where that matters.
  */
 public final class RocketMqProxy implements AutoCloseable {
-    private final int port = FreePorts.row(2);
+    private final int port = FreePorts.allocate(2);
     private final ServerProcess process;
 
     /** Starts the proxy in front of a running server, and waits until it is ready. */
     public RocketMqProxy(MessageServer server) throws IOException {
-        Path home = ServerKind.ROCKETMQ.emptyFolder();
+        Path home = ServerKind.ROCKETMQ.newDirectory();
         String settings =
                 """
                 {"rocketMQClusterName": "DefaultCluster", "namesrvAddr": "%s",

@@ -4,7 +4,7 @@ import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.ServerProcess.Launch;
 import io.waystation.system.server.ServerSettings.Flush;
 import io.waystation.system.wire.RawConnection;
-import io.waystation.system.wire.RawConnection.Answer;
+import io.waystation.system.wire.RawConnection.Response;
 
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ final class RocketMqServer implements MessageServer {
 
     private final Path directory;
     private final ServerSettings settings;
-    private final int nameServerPort = FreePorts.row(5);
+    private final int nameServerPort = FreePorts.allocate(5);
 
     /**
      * The broker's main port. The broker also listens on this port minus 2, and on this port plus 1
@@ -132,7 +132,7 @@ final class RocketMqServer implements MessageServer {
 
     /** Waits until the broker has rewritten the offset file, which it flushes periodically. */
     @Override
-    public void settle() {
+    public void awaitOffsetsPersisted() {
         Path offsets = directory.resolve("store/config/consumerOffset.json");
         FileTime before = modified(offsets);
         Awaitility.await()
@@ -170,7 +170,7 @@ final class RocketMqServer implements MessageServer {
     }
 
     @Override
-    public Path folder() {
+    public Path directory() {
         return directory;
     }
 
@@ -186,7 +186,7 @@ final class RocketMqServer implements MessageServer {
 
     private void setRetentionHours(int hours) {
         try (RawConnection connection = RawConnection.open(brokerAddress())) {
-            Answer response =
+            Response response =
                     connection.call(
                             UPDATE_BROKER_CONFIG, Map.of(), "fileReservedTime=" + hours + "\n");
             if (response.code() != 0) {

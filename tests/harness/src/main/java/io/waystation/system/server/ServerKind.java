@@ -29,7 +29,7 @@ public enum ServerKind {
 
     /** Creates a server with an empty data directory, without starting it. */
     public MessageServer create(ServerSettings settings) {
-        return create(settings, emptyFolder());
+        return create(settings, newDirectory());
     }
 
     /** Creates a server with the given data directory, without starting it. */
@@ -41,7 +41,7 @@ public enum ServerKind {
     }
 
     /** Creates a directory that {@link TestData} deletes when the test class has passed. */
-    public Path emptyFolder() {
+    public Path newDirectory() {
         String prefix = name().toLowerCase(Locale.ROOT) + "-";
         try {
             return TestData.register(

@@ -44,7 +44,7 @@ final class WaystationServer implements MessageServer {
     private final Path directory;
     private final ServerSettings settings;
     private @Nullable ServerProcess process;
-    private final int nameServerPort = FreePorts.row(4);
+    private final int nameServerPort = FreePorts.allocate(4);
 
     /** The broker port. The offset leaves room for the VIP port, which is this port minus 2. */
     private final int brokerPort = nameServerPort + 3;
@@ -98,7 +98,7 @@ final class WaystationServer implements MessageServer {
 
     /** Returns immediately, because any offset that a client can read is already in the log. */
     @Override
-    public void settle() {}
+    public void awaitOffsetsPersisted() {}
 
     /** Waits for the size limit of {@link ServerSettings#withSmallFiles()} to take effect. */
     @Override
@@ -127,7 +127,7 @@ final class WaystationServer implements MessageServer {
     }
 
     @Override
-    public Path folder() {
+    public Path directory() {
         return directory;
     }
 

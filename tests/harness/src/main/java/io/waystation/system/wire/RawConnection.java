@@ -44,7 +44,7 @@ public final class RawConnection implements AutoCloseable {
     }
 
     /** The response to a command. */
-    public record Answer(int code, String remark, Map<String, String> fields, String body) {}
+    public record Response(int code, String remark, Map<String, String> fields, String body) {}
 
     /** Connects to {@code host:port}. */
     public static RawConnection open(String address) {
@@ -66,7 +66,7 @@ public final class RawConnection implements AutoCloseable {
      * Sends a command and waits for its response, skipping any requests that the server sends in
      * the meantime.
      */
-    public Answer call(int code, Map<String, String> fields, String body) {
+    public Response call(int code, Map<String, String> fields, String body) {
         try {
             int sent = ++opaque;
             byte[] header = header(code, sent, fields);
@@ -152,7 +152,7 @@ public final class RawConnection implements AutoCloseable {
         return json.writeValueAsBytes(header);
     }
 
-    private Answer read(int requestId) throws IOException {
+    private Response read(int requestId) throws IOException {
         while (true) {
             byte[] frame = new byte[in.readInt()];
             in.readFully(frame);
@@ -160,7 +160,7 @@ public final class RawConnection implements AutoCloseable {
             boolean isResponse = (header.path("flag").asInt() & 1) == 1;
             if (isResponse && header.path("opaque").asInt() == requestId) {
                 int bodyAt = Integer.BYTES + headerLength(frame);
-                return new Answer(
+                return new Response(
                         header.path("code").asInt(),
                         header.path("remark").asText(""),
                         fields(header.path("extFields")),

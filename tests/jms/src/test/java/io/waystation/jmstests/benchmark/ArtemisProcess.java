@@ -17,7 +17,7 @@ import javax.jms.ConnectionFactory;
 final class ArtemisProcess implements AutoCloseable {
     private static final int JOURNAL_BUFFER_TIMEOUT_NS = 150_000;
 
-    private final String url = "tcp://127.0.0.1:" + FreePorts.row(1);
+    private final String url = "tcp://127.0.0.1:" + FreePorts.allocate(1);
     private final Process process;
 
     ArtemisProcess() throws IOException {

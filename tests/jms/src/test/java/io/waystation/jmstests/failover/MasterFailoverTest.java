@@ -75,7 +75,7 @@ class MasterFailoverTest {
     private void run(String strategy, int groups, Fault... faults) throws Exception {
         ClusterPlan plan =
                 new ClusterPlan(3, groups, strategy, Map.of("node.roles", "nameserver,broker"));
-        try (TestCluster cluster = new TestCluster(plan, LocalCluster::cables);
+        try (TestCluster cluster = new TestCluster(plan, LocalCluster::links);
                 ExecutorService threads = Executors.newCachedThreadPool();
                 JMSContext context =
                         new WaystationConnectionFactory(cluster.url())
@@ -147,8 +147,8 @@ class MasterFailoverTest {
                 InterruptedWrites unanswered = new InterruptedWrites(master.broker(), observer);
                 InterruptedWrites unreplicated = new InterruptedWrites(master.broker(), observer)) {
             unanswered.startWithoutResponses(threads);
-            nodes.cables()
-                    .cut(
+            nodes.links()
+                    .partition(
                             master.node(),
                             nodes.plan().nodeNames(),
                             EnumSet.allOf(TcpRelay.Direction.class));
@@ -161,7 +161,7 @@ class MasterFailoverTest {
             unreplicated.failOverTo(successor);
             unanswered.assertAppliedOnce("lost responses");
             unreplicated.assertAppliedOnce("the death of an isolated master");
-            nodes.cables().mend();
+            nodes.links().heal();
         }
     }
 

@@ -61,7 +61,7 @@ final class RelayedBroker implements AutoCloseable {
      */
     void dropSockets() {
         relay.reset();
-        relay.pass();
+        relay.release();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.waystation.simulation.controller;
 
 import io.waystation.controller.MasterLease.Moment;
-import io.waystation.controller.protocol.Message.Told;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Mastership;
@@ -12,7 +12,7 @@ public interface LeaseRule {
     LeaseRule REAL = new LeaseRule() {};
 
     /** Called when a voter responds to a heartbeat. */
-    default void onHeartbeatResponse(NodeId voter, Told response, Moment now) {
+    default void onHeartbeatResponse(NodeId voter, HeartbeatResponse response, Moment now) {
         // The real implementation receives the response directly.
     }
 

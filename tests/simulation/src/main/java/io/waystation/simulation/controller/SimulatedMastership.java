@@ -4,7 +4,7 @@ import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.MasterLease.Moment;
 import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.protocol.Message;
-import io.waystation.controller.protocol.Message.Told;
+import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.NodeMastership;
 import io.waystation.controller.protocol.NodePorts;
 import io.waystation.simulation.env.DriftingClock;
@@ -93,7 +93,7 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
     }
 
     void receive(NodeId from, Message.ToNode message) {
-        if (message instanceof Told response) {
+        if (message instanceof HeartbeatResponse response) {
             rule.onHeartbeatResponse(from, response, moment());
         }
         real.receive(from, message);

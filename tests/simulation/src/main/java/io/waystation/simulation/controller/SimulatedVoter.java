@@ -126,7 +126,7 @@ final class SimulatedVoter implements VoterPorts, Membership {
     }
 
     @Override
-    public void keepAgreed(Map<GroupName, Long> newlyAgreed) {
+    public void storeAgreements(Map<GroupName, Long> newlyAgreed) {
         agreed.putAll(newlyAgreed);
     }
 

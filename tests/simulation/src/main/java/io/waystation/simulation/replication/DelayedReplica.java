@@ -39,7 +39,7 @@ final class DelayedReplica implements Replica {
     private final RandomGenerator random;
     private final CommittedLog committed;
     private final OtherMaster otherMaster;
-    private final DelayedStrategy.Chances faultRates;
+    private final DelayedStrategy.FaultRates faultRates;
     private final Runnable whenRefused;
     private final MessageLog log;
 
@@ -63,7 +63,7 @@ final class DelayedReplica implements Replica {
             RandomGenerator random,
             CommittedLog committed,
             OtherMaster otherMaster,
-            DelayedStrategy.Chances faultRates,
+            DelayedStrategy.FaultRates faultRates,
             Runnable whenRefused) {
         this.context = context;
         this.loop = loop;

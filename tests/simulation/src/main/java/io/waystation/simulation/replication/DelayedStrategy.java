@@ -19,7 +19,7 @@ public final class DelayedStrategy implements ReplicationStrategy {
     private final RandomGenerator random;
     private final CommittedLog committed;
     private final OtherMaster otherMaster;
-    private final Chances faultRates;
+    private final FaultRates faultRates;
     private final Runnable whenRefused;
     private final List<Replica> open = new ArrayList<>();
 
@@ -29,12 +29,12 @@ public final class DelayedStrategy implements ReplicationStrategy {
      * @param losesMastership whether the replica ever loses its mastership
      * @param proposalRefusedOneIn on average, one in this many proposals is refused
      */
-    public record Chances(boolean losesMastership, int proposalRefusedOneIn) {
+    public record FaultRates(boolean losesMastership, int proposalRefusedOneIn) {
         /** Frequent mastership changes and occasional refused proposals. */
-        public static final Chances ROUGH = new Chances(true, 100);
+        public static final FaultRates FAULTY = new FaultRates(true, 100);
 
         /** No mastership changes and practically no refused proposals. */
-        public static final Chances CALM = new Chances(false, Integer.MAX_VALUE);
+        public static final FaultRates STABLE = new FaultRates(false, Integer.MAX_VALUE);
     }
 
     /**
@@ -49,7 +49,7 @@ public final class DelayedStrategy implements ReplicationStrategy {
             RandomGenerator random,
             CommittedLog committed,
             OtherMaster otherMaster,
-            Chances faultRates,
+            FaultRates faultRates,
             Runnable whenRefused) {
         this.loop = loop;
         this.random = random;

@@ -10,6 +10,6 @@ public final class HomePreparation {
     private HomePreparation() {}
 
     public static void run(Home home, Settings settings) throws IOException {
-        PendingRestore.carryOut(home, settings);
+        PendingRestore.runIfRequested(home, settings);
     }
 }

@@ -69,9 +69,9 @@ class SuccessionTest {
     }
 
     private static boolean isLossless(boolean isVerified, GroupDecision... decisions) {
-        Succession succession = new Succession(A, Promise.ALL_IN_SYNC);
+        LosslessElectionTracker succession = new LosslessElectionTracker(A, AckMode.ALL_IN_SYNC);
         for (GroupDecision decision : decisions) {
-            succession.decided(decision, isVerified);
+            succession.onDecision(decision, isVerified);
         }
         return succession.isLossless(decisions[decisions.length - 1].term());
     }

@@ -83,10 +83,10 @@ class ZoneGateTest {
 
     @Test
     void keepsThePolicyAfterARestartWithoutTheController() {
-        leader("refuse").leading(false);
+        leader("refuse").setLeading(false);
         ZoneGate restarted = open();
         restarted.committed(2);
-        restarted.leading(true);
+        restarted.setLeading(true);
 
         assertThrows(WaystationException.class, restarted::checkWritable);
         assertArrayEquals(
@@ -115,7 +115,7 @@ class ZoneGateTest {
                         "zone.c",
                         "west"));
         gate.committed(1);
-        gate.leading(true);
+        gate.setLeading(true);
         events.clear();
         return gate;
     }

@@ -76,7 +76,8 @@ final class Deployment implements AutoCloseable {
         this.layout = layout;
         this.idSuffix = idSuffix;
         this.transcript = transcript;
-        layout.nodes().forEach(node -> firstPorts.put(node, FreePorts.row(Port.values().length)));
+        layout.nodes()
+                .forEach(node -> firstPorts.put(node, FreePorts.allocate(Port.values().length)));
         for (String name : layout.nodes()) {
             LocalNameServer nameServer =
                     nameServers.computeIfAbsent(Layout.siteOf(name), _ -> new LocalNameServer());
@@ -226,7 +227,7 @@ final class Deployment implements AutoCloseable {
                     if ((names.contains(link.from) || names.contains(link.to))
                             && !isPartitioned(link)) {
                         relay.reset();
-                        relay.pass();
+                        relay.release();
                     }
                 });
     }
@@ -260,7 +261,7 @@ final class Deployment implements AutoCloseable {
     void heal() {
         partitions.heal();
         partitionedSites.clear();
-        relays.values().forEach(TcpRelay::pass);
+        relays.values().forEach(TcpRelay::release);
         nodes.values().forEach(EmbeddedNode::resumeDisk);
     }
 

@@ -52,10 +52,10 @@ final class GroupOperator {
                 () -> {
                     GroupRecord group = controller.group();
                     return strategy.equals(group.options().get(GroupOptions.STRATEGY))
-                            && group.era().isSelfElected() == strategy.equals("raft")
+                            && group.strategyEpoch().isSelfElected() == strategy.equals("raft")
                             && brokers.status(brokers.awaitSettled())
                                             .term()
-                                            .compareTo(group.era().since())
+                                            .compareTo(group.strategyEpoch().since())
                                     > 0;
                 });
     }

@@ -6,7 +6,7 @@ import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.remoting.BrokerOptions;
-import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.RetainedStore;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.broker.single.SingleReplicationStrategy;
@@ -305,7 +305,7 @@ final class LinkedSite implements AutoCloseable {
     }
 
     long quarantined(NodeId node) {
-        return new QuarantineFolder(directory(node).resolve(QuarantineFolder.NAME), 0)
+        return new QuarantineDirectory(directory(node).resolve(QuarantineDirectory.NAME), 0)
                 .list().stream().mapToLong(tail -> tail.messages()).sum();
     }
 

@@ -3,13 +3,13 @@ package io.waystation.simulation.cluster;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ElectionWatch;
+import io.waystation.controller.ElectionPlanner;
 import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.MasterLease;
 import io.waystation.controller.MasterLease.Moment;
-import io.waystation.controller.Reaches;
+import io.waystation.controller.PositionLimits;
 import io.waystation.controller.RecoveryWait;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.VoterPromises;
@@ -72,7 +72,7 @@ final class SingleVoterController implements AutoCloseable {
     /** The offset of the lease clock from {@link System#nanoTime}, in nanoseconds. */
     private final AtomicLong leaseClockOffsetNs = new AtomicLong();
 
-    private final ElectionWatch watch = new ElectionWatch(1);
+    private final ElectionPlanner watch = new ElectionPlanner(1);
     private RecoveryWait recovery =
             new RecoveryWait(
                     TimeUnit.MILLISECONDS.toNanos(RECOVERY_WAIT_MS), System::currentTimeMillis);
@@ -119,7 +119,7 @@ final class SingleVoterController implements AutoCloseable {
                 desiredMembers,
                 Set.copyOf(Configuration.nodes(options, Configuration.DRAINED)),
                 options,
-                group().era());
+                group().strategyEpoch());
     }
 
     /** Permits an unclean election, until the group's next decision. */
@@ -299,20 +299,22 @@ final class SingleVoterController implements AutoCloseable {
     private void runLeaderStep(GroupRecord group) {
         long now = System.nanoTime();
         long leaseNow = leaseClockNs();
-        Set<NodeId> expired = promises.hasRunOut(group.group(), leaseNow) ? Set.of(SELF) : Set.of();
-        ElectionWatch.Step step = next(group, expired, Set.of(), now);
-        if (step instanceof ElectionWatch.AskToAgree request
+        Set<NodeId> expired =
+                promises.hasExpired(group.group(), leaseNow) ? Set.of(SELF) : Set.of();
+        ElectionPlanner.Step step = next(group, expired, Set.of(), now);
+        if (step instanceof ElectionPlanner.RequestAgreement request
                 && promises.agree(group, request.version(), leaseNow)) {
             step = next(group, expired, Set.of(SELF), now);
         }
-        if (step instanceof ElectionWatch.Submit submit) {
+        if (step instanceof ElectionPlanner.Submit submit) {
             apply(submit.command());
             grantLease(group.group(), leaseNow);
         }
-        Optional.ofNullable(Reaches.due(group(), reachableLogEnds(now))).ifPresent(this::apply);
+        Optional.ofNullable(PositionLimits.extensionDue(group(), reachableLogEnds(now)))
+                .ifPresent(this::apply);
     }
 
-    private ElectionWatch.Step next(
+    private ElectionPlanner.Step next(
             GroupRecord group, Set<NodeId> expired, Set<NodeId> agreed, long now) {
         Map<NodeId, Long> unverified = new HashMap<>();
         sessions.forEach(
@@ -326,7 +328,7 @@ final class SingleVoterController implements AutoCloseable {
         return recovery.next(
                 watch,
                 group,
-                new ElectionWatch.Heard(expired, agreed, ends),
+                new ElectionPlanner.Observation(expired, agreed, ends),
                 new RecoveryWait.Reports(unverified, Set.of()),
                 now);
     }
@@ -349,7 +351,7 @@ final class SingleVoterController implements AutoCloseable {
         GroupRecord group = state.group(name);
         NodeId master = group == null ? null : group.master();
         if (group != null && master != null) {
-            promises.beat(group, master, group.term(), leaseNow);
+            promises.confirmHeartbeat(group, master, group.term(), leaseNow);
         }
     }
 
@@ -400,7 +402,10 @@ final class SingleVoterController implements AutoCloseable {
             listener = decisions;
             var unused =
                     thread.scheduleWithFixedDelay(
-                            this::heartbeat, 0, TIMES.beatNs() / 2, TimeUnit.NANOSECONDS);
+                            this::heartbeat,
+                            0,
+                            TIMES.heartbeatIntervalNs() / 2,
+                            TimeUnit.NANOSECONDS);
         }
 
         @Override
@@ -490,14 +495,14 @@ final class SingleVoterController implements AutoCloseable {
             }
             heartbeatCount++;
             if (lease != null) {
-                lease.send(heartbeatCount, moment(), Long.MAX_VALUE);
+                lease.recordHeartbeat(heartbeatCount, moment(), Long.MAX_VALUE);
             }
             if (partitioned.contains(node)) {
                 return;
             }
             sessions.put(node, this);
             lastHeartbeatNs = System.nanoTime();
-            if (current.era().isSelfElected()) {
+            if (current.strategyEpoch().isSelfElected()) {
                 if (current.version() > version) {
                     applyDecision(current.decision());
                 }
@@ -507,7 +512,8 @@ final class SingleVoterController implements AutoCloseable {
                 apply(new GroupCommand.Register(group, node, incarnation, reported));
                 return;
             }
-            if (lease != null && promises.beat(current, node, leaseTerm, leaseClockNs())) {
+            if (lease != null
+                    && promises.confirmHeartbeat(current, node, leaseTerm, leaseClockNs())) {
                 lease.confirm(heartbeatCount, SELF);
             }
             if (current.version() > version) {

@@ -144,7 +144,7 @@ class SiteProceduresTest {
         try (TwoSites sites = new TwoSites(directory, "sync", "single")) {
             sites.start();
             sites.a.controller.set(GroupOptions.STRATEGY, "raft");
-            sites.await("raft", () -> sites.a.controller.group().era().isSelfElected());
+            sites.await("raft", () -> sites.a.controller.group().strategyEpoch().isSelfElected());
             Map<Long, String> expected = sites.a.send("raft", 5);
             sites.awaitMirrored();
             sites.a.link().switchover(GROUP, "b");

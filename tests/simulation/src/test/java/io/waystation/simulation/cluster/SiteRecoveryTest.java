@@ -115,7 +115,9 @@ class SiteRecoveryTest {
             sites.start();
             sites.a.link().switchover(GROUP, "b");
             sites.b.controller.set(GroupOptions.STRATEGY, second);
-            sites.await(second, () -> sites.b.controller.group().era().strategy().equals(second));
+            sites.await(
+                    second,
+                    () -> sites.b.controller.group().strategyEpoch().strategy().equals(second));
             Map<Long, String> expected = sites.b.send(second, 3);
             sites.awaitMirrored();
             sites.a.link().switchover(GROUP, "a");
@@ -159,7 +161,7 @@ class SiteRecoveryTest {
             assertTakesOver(sites, expected);
             assertTrue(
                     sites.b.status().committed().position()
-                            > sites.b.controller.group().reach().start());
+                            > sites.b.controller.group().reservedPositions().start());
         }
     }
 

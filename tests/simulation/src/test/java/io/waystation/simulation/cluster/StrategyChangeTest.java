@@ -127,7 +127,7 @@ class StrategyChangeTest {
                     controller.holdChanges(false);
                     awaitMoreSends(brokers, producer);
                 }
-                assertEquals(next, controller.group().era().strategy());
+                assertEquals(next, controller.group().strategyEpoch().strategy());
                 brokers.start(first);
                 brokers.awaitSettled();
                 assertNothingLost(brokers, producer);
@@ -168,7 +168,7 @@ class StrategyChangeTest {
      * majority has failed.
      */
     private static void restartAll(ThreeBrokers brokers) throws Exception {
-        Term since = brokers.controller().group().era().since();
+        Term since = brokers.controller().group().strategyEpoch().since();
         brokers.await(
                 "the step",
                 () -> {
@@ -194,6 +194,7 @@ class StrategyChangeTest {
         SingleVoterController controller = brokers.controller();
         controller.set(GroupOptions.STRATEGY, strategy);
         brokers.await(
-                "strategy " + strategy, () -> controller.group().era().strategy().equals(strategy));
+                "strategy " + strategy,
+                () -> controller.group().strategyEpoch().strategy().equals(strategy));
     }
 }

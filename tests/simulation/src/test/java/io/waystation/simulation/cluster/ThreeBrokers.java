@@ -10,7 +10,7 @@ import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.remoting.BrokerOptions;
-import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.spi.GroupName;
@@ -332,8 +332,8 @@ final class ThreeBrokers implements AutoCloseable {
         }
     }
 
-    QuarantineFolder quarantine(NodeId node) {
-        return new QuarantineFolder(directory(node).resolve("quarantine"), 0);
+    QuarantineDirectory quarantine(NodeId node) {
+        return new QuarantineDirectory(directory(node).resolve("quarantine"), 0);
     }
 
     /** Returns the number of messages in a node's quarantine. */

@@ -55,7 +55,7 @@ final class TwoSites implements AutoCloseable {
         b = new LinkedSite(this, "b", strategyB);
         List<NodeId> all =
                 Stream.of(a.nodes, b.nodes, List.of(WITNESS)).flatMap(List::stream).toList();
-        int port = FreePorts.row(all.size());
+        int port = FreePorts.allocate(all.size());
         for (NodeId node : all) {
             ports.put(node, port);
             relays.put("a>" + node, new TcpRelay(port));
@@ -154,7 +154,7 @@ final class TwoSites implements AutoCloseable {
     }
 
     void heal() {
-        relays.values().forEach(TcpRelay::pass);
+        relays.values().forEach(TcpRelay::release);
     }
 
     void delay(long ms) {

@@ -275,7 +275,7 @@ class PendingMessagesScaleTest {
         }
 
         @Override
-        public boolean mayAsk(String producerGroup) {
+        public boolean hasProducer(String producerGroup) {
             return false;
         }
 

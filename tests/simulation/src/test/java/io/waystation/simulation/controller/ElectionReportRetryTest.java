@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.MasterLease.Moment;
-import io.waystation.controller.NoteElection;
+import io.waystation.controller.RecordElection;
 import io.waystation.controller.protocol.Message;
-import io.waystation.controller.protocol.Message.Noted;
-import io.waystation.controller.protocol.Message.Request;
+import io.waystation.controller.protocol.Message.CommandRequest;
+import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.NodeMastership;
 import io.waystation.controller.protocol.NodePorts;
 import io.waystation.simulation.env.DriftingClock;
@@ -71,10 +71,11 @@ final class ElectionReportRetryTest implements NodePorts {
 
     @Override
     public void send(NodeId to, Message message) {
-        if (message instanceof Request request && request.command() instanceof NoteElection note) {
+        if (message instanceof CommandRequest request
+                && request.command() instanceof RecordElection note) {
             reportsSent++;
             if (isVoterReachable) {
-                node.receive(to, new Noted(note));
+                node.receive(to, new ElectionRecorded(note));
             }
         }
     }

@@ -185,7 +185,7 @@ public final class EmbeddedNode {
         List<String> configured =
                 Stream.concat(
                                 Stream.of("node", "controller", "store", "transport"),
-                                settings.roles().stream().map(role -> role.word()))
+                                settings.roles().stream().map(role -> role.label()))
                         .map(name -> "io.waystation." + name)
                         .toList();
         runtime.activate(

@@ -52,7 +52,7 @@ final class JmsBridgeTest {
 
     @Test
     void eachMessageCrossesOnceDespiteCrashes() {
-        node.faultRates = DelayedStrategy.Chances.ROUGH;
+        node.faultRates = DelayedStrategy.FaultRates.FAULTY;
         for (int i = 0; i < 100; i++) {
             client.send(message(QUEUE, "jms-" + i));
             sendByRocketMq(ByteBuffer.wrap(("rocketmq-" + i).getBytes(StandardCharsets.UTF_8)), 0);

@@ -60,7 +60,7 @@ final class JmsNode implements GroupEvents {
     final SplittableRandom random;
     final CommittedLog committed = new CommittedLog(record -> {});
     final List<ModelClient> clients = new ArrayList<>();
-    DelayedStrategy.Chances faultRates = DelayedStrategy.Chances.CALM;
+    DelayedStrategy.FaultRates faultRates = DelayedStrategy.FaultRates.STABLE;
     UnaryOperator<GroupStore> storeFault = store -> store;
     DiskUsage disk = DiskUsage.UNLIMITED;
     SimulatedEnvironment environment;
@@ -213,7 +213,7 @@ final class JmsNode implements GroupEvents {
     public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> gone) {}
 
     @Override
-    public boolean mayAsk(String producerGroup) {
+    public boolean hasProducer(String producerGroup) {
         return false;
     }
 

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.jms.session.TailMessages;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.broker.replica.QuarantineFolder;
+import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.TailRecords;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
@@ -74,14 +74,14 @@ final class JmsRepublishTest {
         long commitIndex =
                 log.indexOf(List.copyOf(node.committed.records()).get(beforeCommit).position());
         Path current = Path.of(System.getProperty("jms.quarantine", temporary.toString()));
-        new QuarantineFolder(current, Long.MAX_VALUE)
+        new QuarantineDirectory(current, Long.MAX_VALUE)
                 .keepWithContext(Term.of(1, 0, 0), log.behind(commitIndex - 1), log, false);
 
         for (Path directory :
                 List.of(current, Path.of(getClass().getResource("quarantine-1").toURI()))) {
             List<String> bodies = new ArrayList<>();
             TailRecords.readJms(
-                    new QuarantineFolder(directory, 0).list().getFirst(),
+                    new QuarantineDirectory(directory, 0).list().getFirst(),
                     envelope ->
                             bodies.add(
                                     new String(

@@ -132,7 +132,7 @@ final class JmsSimulationTest {
         Run run() {
             ModelClient producer = node.connect();
             producer.configure(IN, "deliveriesMax", 0L);
-            node.faultRates = DelayedStrategy.Chances.ROUGH;
+            node.faultRates = DelayedStrategy.FaultRates.FAULTY;
             node.crash();
             injectFaults();
             List<Worker> workers = List.of(new Worker(), new Worker());
@@ -140,7 +140,7 @@ final class JmsSimulationTest {
                 produce(producer);
                 workers.get(node.random.nextInt(2)).step();
             }
-            node.faultRates = DelayedStrategy.Chances.CALM;
+            node.faultRates = DelayedStrategy.FaultRates.STABLE;
             node.crash();
             node.await(() -> sends.stream().allMatch(CompletableFuture::isDone));
             node.advanceTime(100);

@@ -147,7 +147,7 @@ final class OneBroker implements AutoCloseable {
                 "127.0.0.1",
                 directory,
                 "single",
-                BrokerOptions.Replicas.ALONE,
+                BrokerOptions.Replicas.STANDALONE,
                 rules,
                 GroupSetup.Retention.FOREVER,
                 new GroupSetup.Pending(

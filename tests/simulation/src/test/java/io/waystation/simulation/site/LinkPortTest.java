@@ -39,7 +39,7 @@ class LinkPortTest {
         SharedLinkKey own = SharedLinkKey.create(ours);
         SharedLinkKey other = SharedLinkKey.create(theirs);
         InetSocketAddress address =
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.row(1));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.allocate(1));
         try (LinkServer server =
                         new LinkServer(address, load(own), (in, out) -> out.text(in.text()));
                 LinkClient member = new LinkClient(address, load(own));
@@ -60,7 +60,7 @@ class LinkPortTest {
     void carriesResponsesOfEverySizeAndCompressesThem(@TempDir Path directory) throws Exception {
         LinkKeys keys = load(SharedLinkKey.create(directory));
         InetSocketAddress address =
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.row(1));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.allocate(1));
         // The first MiB is incompressible, and the rest is zeros.
         byte[] data = new byte[40 << 20];
         new Random(1).nextBytes(data);

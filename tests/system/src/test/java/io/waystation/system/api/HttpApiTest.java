@@ -50,7 +50,7 @@ import java.util.Map;
 final class HttpApiTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String PASSWORD = "correct horse 7";
-    private static final Path DIRECTORY = ServerKind.WAYSTATION.emptyFolder();
+    private static final Path DIRECTORY = ServerKind.WAYSTATION.newDirectory();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static LocalCluster cluster;
@@ -64,7 +64,7 @@ final class HttpApiTest {
     @BeforeAll
     static void start() throws Exception {
         Map<String, String> settings =
-                Map.of("node.roles", "nameserver,broker", "api.port", "" + FreePorts.row(1));
+                Map.of("node.roles", "nameserver,broker", "api.port", "" + FreePorts.allocate(1));
         cluster =
                 LocalCluster.create(
                         DIRECTORY,
@@ -101,7 +101,7 @@ final class HttpApiTest {
         assertEquals(200, send("GET", "/health/live", "").statusCode());
         assertTrue(send("GET", "/metrics", "").body().contains("jvm_memory_used_bytes"));
         assertEquals(404, send("GET", "/", "").statusCode());
-        assertTrue(CommandLine.tell(home, "node", "list").out().contains(other));
+        assertTrue(CommandLine.runOnNode(home, "node", "list").out().contains(other));
     }
 
     @Test
@@ -199,7 +199,7 @@ final class HttpApiTest {
                         "group reset Readers Audited --to latest",
                         "topic delete Audited")) {
             CommandLine.Outcome outcome =
-                    CommandLine.tell(home, (command + " --timeout 60").split(" ", -1));
+                    CommandLine.runOnNode(home, (command + " --timeout 60").split(" ", -1));
             assertEquals(0, outcome.code(), outcome::err);
         }
         Awaitility.await()

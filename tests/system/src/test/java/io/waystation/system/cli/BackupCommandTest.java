@@ -176,7 +176,7 @@ final class BackupCommandTest extends ClientTest {
         closeClients();
         node.stop();
         Files.writeString(
-                node.folder().resolve("etc/waystation.properties"),
+                node.directory().resolve("etc/waystation.properties"),
                 "\nbackup.directory = " + backup + "\n",
                 StandardOpenOption.APPEND);
         node.start();
@@ -229,7 +229,7 @@ final class BackupCommandTest extends ClientTest {
         closeClients();
         node.kill();
         // The console writes this file to request a restore at the next start.
-        Files.writeString(node.folder().resolve("data/restore"), "folder = " + base + "\n");
+        Files.writeString(node.directory().resolve("data/restore"), "folder = " + base + "\n");
         node.start();
         assertEquals(List.of("0"), Reading.bodies(readAll()));
     }
@@ -254,13 +254,13 @@ final class BackupCommandTest extends ClientTest {
     }
 
     private Path data() {
-        return node.folder().resolve("data/groups").resolve(node.brokerName());
+        return node.directory().resolve("data/groups").resolve(node.brokerName());
     }
 
     private void loseData() throws IOException {
         closeClients();
         node.kill();
-        try (Stream<Path> files = Files.walk(node.folder().resolve("data"))) {
+        try (Stream<Path> files = Files.walk(node.directory().resolve("data"))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -279,7 +279,7 @@ final class BackupCommandTest extends ClientTest {
 
     private Outcome run(String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--home", node.folder().toString()));
+        all.addAll(List.of("--home", node.directory().toString()));
         return CommandLine.run("", all.toArray(String[]::new));
     }
 

@@ -140,7 +140,7 @@ final class CommandLineTest extends ClientTest {
 
     private boolean isLocalFirstAfter(String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--json", "--home", server().folder().toString()));
+        all.addAll(List.of("--json", "--home", server().directory().toString()));
         Outcome outcome = CommandLine.run("", all.toArray(String[]::new));
         return json(outcome).get(0).get("localFirst").asBoolean();
     }
@@ -159,7 +159,7 @@ final class CommandLineTest extends ClientTest {
     }
 
     private Outcome run(String... arguments) {
-        return CommandLine.runHere(withNameServer(arguments));
+        return CommandLine.runInProcess(withNameServer(arguments));
     }
 
     /**

@@ -40,7 +40,7 @@ final class LocalClusterTest {
 
     @BeforeEach
     void createDirectory() throws Exception {
-        directory = ServerKind.WAYSTATION.emptyFolder();
+        directory = ServerKind.WAYSTATION.newDirectory();
     }
 
     @AfterEach

@@ -33,7 +33,7 @@ final class MigrationTest {
     private static final String SAMPLE =
             Locations.root().resolve("bundles/launcher/src/test/resources/rocketmq").toString();
 
-    private final int consolePort = FreePorts.row(1);
+    private final int consolePort = FreePorts.allocate(1);
     private final DedicatedServer server =
             new DedicatedServer(
                     ServerSettings.defaults().with(List.of("console.port=" + consolePort)));
@@ -45,7 +45,7 @@ final class MigrationTest {
 
     @Test
     void importedUsersTopicsGroupsAndSettingsTakeEffect() throws Exception {
-        Path home = server.get().folder();
+        Path home = server.get().directory();
         run(0, "admin.password = " + PASSWORD, "setup", "--file=-");
         run(0, "", "group", "create", "Audit", "--retries=2");
         run(2, "", "import", "rocketmq", SAMPLE);
@@ -86,7 +86,7 @@ final class MigrationTest {
                 CommandLine.run(
                         Map.of("WAYSTATION_PASSWORD", PASSWORD),
                         input,
-                        with(command, "--home=" + server.get().folder(), "--timeout=120"));
+                        with(command, "--home=" + server.get().directory(), "--timeout=120"));
         assertEquals(exitCode, outcome.code(), outcome::toString);
         return outcome.out().replaceAll(" +", " ");
     }

@@ -65,13 +65,13 @@ final class ConfigurationCommandsTest {
             changeUnderLoad(load);
             load.check();
         }
-        JsonNode history = nodes.ask("n1", "config", "history");
+        JsonNode history = nodes.query("n1", "config", "history");
         checkHistory(history, startMs);
         nodes.cluster().killAll();
         nodes.start();
         nodes.await(
                 "the history is " + history,
-                () -> history.equals(nodes.ask("n2", "config", "history")));
+                () -> history.equals(nodes.query("n2", "config", "history")));
         awaitApplied(KEY, "3");
         checkMinInSyncIsEnforced();
     }
@@ -85,7 +85,7 @@ final class ConfigurationCommandsTest {
                                         .timeoutMs(PlannedLoad.SEND_TIMEOUT_MS))) {
             Puller puller = client.puller("kept-reader");
             SendReceipt first = producer.send(LARGE);
-            JsonNode plan = nodes.ask("n1", "config", "set", RETENTION + "=1", "--dry-run");
+            JsonNode plan = nodes.query("n1", "config", "set", RETENTION + "=1", "--dry-run");
             assertTrue(
                     plan.path("effects").toString().contains("are deleted permanently"), "" + plan);
             assertEquals(0, puller.minOffset(first.queue()));
@@ -122,11 +122,11 @@ final class ConfigurationCommandsTest {
     }
 
     private void changeUnderLoad(PlannedLoad load) throws Exception {
-        JsonNode plan = nodes.ask("n1", "config", "set", KEY + "=3", "--dry-run");
+        JsonNode plan = nodes.query("n1", "config", "set", KEY + "=3", "--dry-run");
         assertEquals("[{\"key\":\"" + KEY + "\",\"before\":\"\",\"after\":\"3\"}]", changes(plan));
         assertEquals(
                 0,
-                nodes.ask("n1", "config", "show").path("revision").asLong(),
+                nodes.query("n1", "config", "show").path("revision").asLong(),
                 "a preview changes nothing");
 
         change(1, "n1", "config", "set", KEY + "=3", "--revision", "0");
@@ -134,10 +134,10 @@ final class ConfigurationCommandsTest {
         load.awaitMore();
 
         String conflict = "since then: 1 by (local) at n1: " + KEY + " (unset) -> 3";
-        Outcome stale = nodes.tell("n2", "config", "set", KEY + "=1", "--revision", "0");
+        Outcome stale = nodes.execute("n2", "config", "set", KEY + "=1", "--revision", "0");
         assertEquals(1, stale.code(), stale::toString);
         assertTrue(stale.err().contains(conflict), stale::toString);
-        assertEquals(1, nodes.ask("n2", "config", "show").path("revision").asLong());
+        assertEquals(1, nodes.query("n2", "config", "show").path("revision").asLong());
 
         change(2, "n2", "config", "set", KEY + "=2", "--revision", "1");
         awaitApplied(KEY, "2");
@@ -188,7 +188,7 @@ final class ConfigurationCommandsTest {
         nodes.await(
                 "n3 has left the in-sync set",
                 () -> {
-                    JsonNode group = nodes.ask("n1", "broker-group", "list").get(0);
+                    JsonNode group = nodes.query("n1", "broker-group", "list").get(0);
                     return group.path("inSync").toString().equals("[\"n1\",\"n2\"]")
                             && !group.path("master").asText().isEmpty();
                 });
@@ -225,14 +225,14 @@ final class ConfigurationCommandsTest {
     }
 
     private long revision(String node) {
-        return nodes.ask(node, "config", "show").path("revision").asLong();
+        return nodes.query(node, "config", "show").path("revision").asLong();
     }
 
     private void awaitApplied(String key, String value) throws Exception {
         nodes.await(
                 "every replica has applied" + key + "=" + value,
                 () -> {
-                    for (JsonNode entry : nodes.ask("n1", "config", "show").path("entries")) {
+                    for (JsonNode entry : nodes.query("n1", "config", "show").path("entries")) {
                         if (entry.path("key").asText().equals(key)) {
                             JsonNode actual = entry.path("actual");
                             return ThreeNodes.NAMES.stream()

@@ -222,7 +222,7 @@ final class DisasterRecoveryTest {
                                                                 + word.substring("sites".length())
                                                         : word)
                                 .toArray(String[]::new);
-                CommandLine.Outcome outcome = CommandLine.runHere(words);
+                CommandLine.Outcome outcome = CommandLine.runInProcess(words);
                 assertEquals(0, outcome.code(), command + "\n" + outcome);
                 if (words[0].equals("dr")) {
                     primaries.add(sites.json("b1", "dr status").at("/0/primary").asText());
@@ -320,8 +320,8 @@ final class DisasterRecoveryTest {
     @Tag("dr")
     void aFullMirrorDiskIsReportedAndDoesNotHarmThePrimary(@TempDir Path keys) throws Exception {
         SharedLinkKey key = SharedLinkKey.create(keys);
-        int port = FreePorts.row(2);
-        Path home = ServerKind.WAYSTATION.emptyFolder();
+        int port = FreePorts.allocate(2);
+        Path home = ServerKind.WAYSTATION.newDirectory();
         Optional<SmallDisk> mounted = SmallDisk.over(home.resolve("data"), 400);
         Prerequisites.require(mounted.isPresent(), "needs mount namespaces");
         try (SmallDisk disk = mounted.orElseThrow();
@@ -335,7 +335,7 @@ final class DisasterRecoveryTest {
             b.start();
             a.start();
             Callable<String> status =
-                    () -> CommandLine.tell(a.folder(), "dr", "status", "--json").out();
+                    () -> CommandLine.runOnNode(a.directory(), "dr", "status", "--json").out();
             eventually().until(status, text -> text.contains("mirroring"));
 
             MasterRoutes.await(a.nameServer(), 1);
@@ -356,7 +356,7 @@ final class DisasterRecoveryTest {
                                             && text.contains("\"lagBytes\":0,")
                                             && !text.contains("disk is almost full"));
             CommandLine.Outcome switchover =
-                    CommandLine.tell(a.folder(), "dr", "switchover", "--to=b", "--yes");
+                    CommandLine.runOnNode(a.directory(), "dr", "switchover", "--to=b", "--yes");
             assertEquals(0, switchover.code(), switchover::toString);
             assertStored(b.nameServer());
         }

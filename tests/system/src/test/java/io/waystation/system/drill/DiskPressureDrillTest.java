@@ -45,7 +45,7 @@ final class DiskPressureDrillTest {
     @Test
     void keepsUnreadMessagesUntilRetentionIsShortenedOnTheFullDisk() {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
-        Path home = ServerKind.WAYSTATION.emptyFolder();
+        Path home = ServerKind.WAYSTATION.newDirectory();
         Optional<SmallDisk> mounted = SmallDisk.over(home, 240);
         Prerequisites.require(mounted.isPresent(), "no right to mount: unshare --mount fails");
         try (SmallDisk disk = mounted.orElseThrow();
@@ -90,11 +90,11 @@ final class DiskPressureDrillTest {
     }
 
     private static CommandLine.Outcome set(SmallDisk disk, String option) {
-        return CommandLine.tell(disk.file(""), "config", "set", "group.g1." + option);
+        return CommandLine.runOnNode(disk.file(""), "config", "set", "group.g1." + option);
     }
 
     private static MessageServer start(SmallDisk disk, Path home) {
-        int port = FreePorts.row(2);
+        int port = FreePorts.allocate(2);
         List<String> settings = new ArrayList<>(FullDiskTest.SMALL);
         settings.addAll(
                 List.of(

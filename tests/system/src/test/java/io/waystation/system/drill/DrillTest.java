@@ -60,7 +60,8 @@ final class DrillTest {
     @Tag("full")
     @Tag("drills")
     void syncLosesNothingWhenPacketsAreDroppedBetweenItsMastersMachineAndOthers() throws Exception {
-        Prerequisites.require(CommandLine.canRunApart(), "needs ip and network namespaces");
+        Prerequisites.require(
+                CommandLine.supportsNetworkNamespace(), "needs ip and network namespaces");
         check("sync", "deaf,cut", 2, true);
     }
 
@@ -175,7 +176,7 @@ final class DrillTest {
     }
 
     private static JsonNode drill(boolean usesNamespaces, String... options) throws Exception {
-        Path directory = ServerKind.WAYSTATION.emptyFolder();
+        Path directory = ServerKind.WAYSTATION.newDirectory();
         Path json = directory.resolve("report.json");
         List<String> command =
                 new ArrayList<>(
@@ -194,7 +195,10 @@ final class DrillTest {
             command.add("--apart");
         }
         String[] line = command.toArray(String[]::new);
-        Outcome outcome = usesNamespaces ? CommandLine.runApart(line) : CommandLine.run("", line);
+        Outcome outcome =
+                usesNamespaces
+                        ? CommandLine.runInNetworkNamespace(line)
+                        : CommandLine.run("", line);
         assertEquals(0, outcome.code(), () -> outcome.out() + outcome.err());
         JsonNode report = new ObjectMapper().readTree(json.toFile());
         assertTrue(report.get("good").asBoolean(), outcome::out);

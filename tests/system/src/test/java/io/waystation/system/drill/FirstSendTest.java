@@ -37,7 +37,7 @@ final class FirstSendTest {
     void rocketMqProducersCreateTheTopicAfterTheElection() throws Exception {
         LocalCluster cluster =
                 LocalCluster.create(
-                        ServerKind.WAYSTATION.emptyFolder(),
+                        ServerKind.WAYSTATION.newDirectory(),
                         new ClusterPlan(2, 1, "raft", Map.of()),
                         Locations.installation().resolve("bin/waystation"),
                         System.out::println);

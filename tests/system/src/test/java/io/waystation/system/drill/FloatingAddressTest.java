@@ -43,7 +43,7 @@ final class FloatingAddressTest {
     private static final String PROGRAM =
             Locations.installation().resolve("bin/waystation").toString();
 
-    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.newDirectory();
     private final Map<Integer, Process> nodes = new HashMap<>();
 
     private enum Failure {
@@ -55,7 +55,7 @@ final class FloatingAddressTest {
     @Test
     void clientsFollowTheMaster() throws Exception {
         Prerequisites.require(
-                CommandLine.canRunApart()
+                CommandLine.supportsNetworkNamespace()
                         && new ProcessBuilder("sh", "-c", "command -v arping").start().waitFor()
                                 == 0,
                 "needs ip, arping and network namespaces");

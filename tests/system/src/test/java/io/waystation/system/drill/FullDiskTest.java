@@ -84,7 +84,7 @@ final class FullDiskTest {
     @BeforeEach
     void mount() {
         assumeTrue(ServerKind.chosen() == ServerKind.WAYSTATION);
-        directory = ServerKind.chosen().emptyFolder();
+        directory = ServerKind.chosen().newDirectory();
         Optional<SmallDisk> mounted = SmallDisk.over(directory, DISK_MIB);
         Prerequisites.require(mounted.isPresent(), "no right to mount: unshare --mount fails");
         disk = mounted.get();

@@ -135,15 +135,15 @@ final class GroupLifecycleTest {
     }
 
     private static int freePort() {
-        return FreePorts.row(5) + 2;
+        return FreePorts.allocate(5) + 2;
     }
 
     private JsonNode groups() {
-        return nodes.ask("n1", "cluster", "topology").path("groups");
+        return nodes.query("n1", "cluster", "topology").path("groups");
     }
 
     private Outcome tell(String command) {
-        return nodes.tell("n1", command.split(" "));
+        return nodes.execute("n1", command.split(" "));
     }
 
     private String run(String command) {

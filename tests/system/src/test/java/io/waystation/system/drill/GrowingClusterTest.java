@@ -37,7 +37,7 @@ final class GrowingClusterTest {
                     nodes.await(
                             FIRST + " lists " + node,
                             () ->
-                                    nodes.ask(FIRST, "node", "list")
+                                    nodes.query(FIRST, "node", "list")
                                             .findValuesAsText("id")
                                             .contains(node));
                     nodes.awaitStable(FIRST);
@@ -61,7 +61,7 @@ final class GrowingClusterTest {
 
     private static Set<String> voters(ThreeNodes nodes) {
         Set<String> voting = new HashSet<>();
-        for (JsonNode voter : nodes.ask(FIRST, "voter", "list")) {
+        for (JsonNode voter : nodes.query(FIRST, "voter", "list")) {
             if (voter.path("votes").asBoolean()) {
                 voting.add(voter.path("node").asText());
             }
@@ -71,7 +71,7 @@ final class GrowingClusterTest {
 
     private static Set<String> inSync(ThreeNodes nodes) throws Exception {
         Set<String> names = new HashSet<>();
-        nodes.ask(FIRST, "broker-group", "list")
+        nodes.query(FIRST, "broker-group", "list")
                 .get(0)
                 .path("inSync")
                 .forEach(name -> names.add(name.asText()));

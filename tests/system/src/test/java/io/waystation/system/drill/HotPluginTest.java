@@ -79,7 +79,7 @@ final class HotPluginTest {
 
     @BeforeAll
     void start() throws IOException {
-        directory = ServerKind.WAYSTATION.emptyFolder();
+        directory = ServerKind.WAYSTATION.newDirectory();
         installation = directory.resolve("installation");
         copy(Locations.installation(), installation);
         plugin = jarIn(installation.resolve("plugins"), "master-slave");

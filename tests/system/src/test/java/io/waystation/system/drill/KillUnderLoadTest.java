@@ -68,7 +68,7 @@ final class KillUnderLoadTest {
         try (MessageServer server =
                 ServerKind.chosen().create(ServerSettings.defaults().withoutConsole())) {
             server.start();
-            KillDrill drill = new KillDrill(server, seed(), () -> deleteData(server.folder()));
+            KillDrill drill = new KillDrill(server, seed(), () -> deleteData(server.directory()));
             Report report = drill.run(1);
             assertTrue(
                     report.violations().stream().anyMatch(it -> it.startsWith("lost: ")),

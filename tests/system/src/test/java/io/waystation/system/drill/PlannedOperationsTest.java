@@ -284,7 +284,7 @@ final class PlannedOperationsTest {
 
     /** Checks that a command is refused with the given reason. */
     private void refused(String why, String... command) {
-        Outcome outcome = nodes.tell(console, command);
+        Outcome outcome = nodes.execute(console, command);
         assertEquals(1, outcome.code(), outcome::toString);
         assertTrue(outcome.err().contains(why), outcome::toString);
     }
@@ -326,7 +326,7 @@ final class PlannedOperationsTest {
     }
 
     private JsonNode query(String... command) {
-        return nodes.ask(console, command);
+        return nodes.query(console, command);
     }
 
     private void run(String... command) {

@@ -130,7 +130,7 @@ final class QuarantineCommandTest {
         String term = tail.row().path("cutByTerm").asText();
         for (String node : ThreeNodes.NAMES) {
             JsonNode election = null;
-            for (JsonNode change : nodes.ask(node, "broker-group", "history", "g1")) {
+            for (JsonNode change : nodes.query(node, "broker-group", "history", "g1")) {
                 election = change.path("term").asText().equals(term) ? change : election;
             }
             assertNotNull(
@@ -326,11 +326,11 @@ final class QuarantineCommandTest {
     }
 
     private JsonNode query(String node, String... arguments) throws Exception {
-        return nodes.ask(node, command(arguments));
+        return nodes.query(node, command(arguments));
     }
 
     private Outcome waystation(String node, String... arguments) throws Exception {
-        return nodes.tell(node, command(arguments));
+        return nodes.execute(node, command(arguments));
     }
 
     private static String[] command(String... arguments) {

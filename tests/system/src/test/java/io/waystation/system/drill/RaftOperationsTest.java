@@ -81,7 +81,7 @@ final class RaftOperationsTest {
     }
 
     private JsonNode group(String console) throws Exception {
-        return nodes.ask(console, "broker-group", "list").get(0);
+        return nodes.query(console, "broker-group", "list").get(0);
     }
 
     private static List<String> names(JsonNode group, String field) {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
         matches = "rocketmq",
         disabledReason = "a cluster of nodes")
 final class RepairAndUpgradeTest {
-    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.newDirectory();
     private final Path tree = directory.resolve("waystation");
 
     @Test
@@ -116,7 +116,7 @@ final class RepairAndUpgradeTest {
 
     private List<String> runningReleases() throws IOException {
         var plan =
-                CommandLine.tell(
+                CommandLine.runOnNode(
                         directory.resolve("n1"), "cluster", "upgrade", "--dry-run", "--json");
         return ThreeNodes.JSON.readTree(plan.out()).findValuesAsText("running");
     }
@@ -129,7 +129,7 @@ final class RepairAndUpgradeTest {
     }
 
     private void expect(int code, String text, String... command) {
-        var outcome = CommandLine.tell(directory.resolve("n1"), command);
+        var outcome = CommandLine.runOnNode(directory.resolve("n1"), command);
         System.out.println(String.join(" ", command) + "\n" + outcome.out() + outcome.err());
         assertTrue(
                 outcome.code() == code && (outcome.out() + outcome.err()).contains(text),

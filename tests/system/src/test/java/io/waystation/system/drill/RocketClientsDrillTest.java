@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.drill.Drill;
 import io.waystation.drill.DrillOptions;
 import io.waystation.drill.DrillReport;
+import io.waystation.drill.ExternalProducer;
 import io.waystation.drill.Fault;
-import io.waystation.drill.OtherProducer;
-import io.waystation.drill.Place;
+import io.waystation.drill.MessageLocation;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.system.client.ClientVersion;
@@ -69,13 +69,13 @@ final class RocketClientsDrillTest {
                         DRILL_TIMEOUT);
         LocalCluster cluster =
                 LocalCluster.create(
-                        ServerKind.WAYSTATION.emptyFolder(),
+                        ServerKind.WAYSTATION.newDirectory(),
                         plan,
                         Locations.installation().resolve("bin/waystation"),
                         System.out::println);
         try (cluster;
                 RocketClient client = ClientVersion.V5_5_0.connect(cluster.nameServers())) {
-            Map<String, OtherProducer> others =
+            Map<String, ExternalProducer> others =
                     Map.of(
                             "rocketmq 1 s", sending(client, 1_000),
                             "rocketmq 30 s", sending(client, 30_000));
@@ -87,13 +87,13 @@ final class RocketClientsDrillTest {
         }
     }
 
-    private static OtherProducer sending(RocketClient client, int pollMs) {
+    private static ExternalProducer sending(RocketClient client, int pollMs) {
         Producer producer =
                 client.producer(
                         ProducerOptions.of("drill-" + pollMs).timeoutMs(TIMEOUT_MS).pollMs(pollMs));
         return (topic, body) -> {
             Sent sent = producer.send(Outgoing.of(topic, body));
-            return new Place(sent.queue().broker(), sent.queue().id(), sent.offset());
+            return new MessageLocation(sent.queue().broker(), sent.queue().id(), sent.offset());
         };
     }
 }

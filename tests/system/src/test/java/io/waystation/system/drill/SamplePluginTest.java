@@ -10,7 +10,7 @@ import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.server.ServerSettings;
 import io.waystation.system.wire.RawConnection;
-import io.waystation.system.wire.RawConnection.Answer;
+import io.waystation.system.wire.RawConnection.Response;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -48,7 +48,7 @@ final class SamplePluginTest {
     private static final String AVAILABLE_LOG = "Replication strategy hold is available";
     private static final String REMOVED_LOG = "Replication strategy hold was removed";
 
-    private final Path home = ServerKind.WAYSTATION.emptyFolder();
+    private final Path home = ServerKind.WAYSTATION.newDirectory();
     private final Path jar = home.resolve("plugins/sample.jar");
     private final Path hold = home.resolve("plugins/hold");
     private final MessageServer node =
@@ -106,7 +106,7 @@ final class SamplePluginTest {
     }
 
     /** Sends a raw probe message to a topic that the load check does not read. */
-    private Answer send() {
+    private Response send() {
         Map<String, String> toQueue0 =
                 Map.of(
                         "a",

@@ -47,7 +47,7 @@ final class SiteLinkFaultsTest {
     private static final String TOPIC = "orders";
     private static final int LIMIT_MIB = 64;
 
-    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.newDirectory();
     private LocalCluster cluster;
 
     @AfterEach
@@ -187,14 +187,14 @@ final class SiteLinkFaultsTest {
                 eventually()
                         .until(
                                 () ->
-                                        CommandLine.tell(
+                                        CommandLine.runOnNode(
                                                 directory.resolve(node), "dr", "status", "--json"),
                                 outcome -> outcome.code() == 0);
         return ThreeNodes.JSON.readTree(status.out()).path(0);
     }
 
     private void succeed(String node, String... command) {
-        CommandLine.Outcome outcome = CommandLine.tell(directory.resolve(node), command);
+        CommandLine.Outcome outcome = CommandLine.runOnNode(directory.resolve(node), command);
         assertEquals(0, outcome.code(), outcome::toString);
     }
 

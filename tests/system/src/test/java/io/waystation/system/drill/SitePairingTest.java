@@ -40,7 +40,7 @@ final class SitePairingTest {
     @Test
     void pairedSitesFailOverAndRepublishScheduledAndCommittedMessages(@TempDir Path directory)
             throws Exception {
-        int port = FreePorts.row(2);
+        int port = FreePorts.allocate(2);
         try (ThreeNodes east = site(port);
                 ThreeNodes west = site(port + 1)) {
             east.start();
@@ -73,16 +73,16 @@ final class SitePairingTest {
             east.await(
                     "a failover preview",
                     () ->
-                            east.tell(NODE, "dr", "failover", "--to=east")
+                            east.execute(NODE, "dr", "failover", "--to=east")
                                     .err()
                                     .contains("keeps its log"));
             east.run(NODE, "dr", "failover", "--to=east", "--yes");
             west.cluster().restart(NODE, ThreeNodes.LIMIT);
             awaitLink(west, "mirroring");
 
-            String tail = west.ask(NODE, "quarantine", "list").at("/0/id").asText();
+            String tail = west.query(NODE, "quarantine", "list").at("/0/id").asText();
             // The preview succeeds once this site can reach the group's master.
-            JsonNode unused = west.ask(NODE, "quarantine", "republish", tail, "--dry-run");
+            JsonNode unused = west.query(NODE, "quarantine", "republish", tail, "--dry-run");
             String first = west.run(NODE, "quarantine", "republish", tail).toString();
             assertTrue(first.contains("not due yet"), first);
             try (RocketClient client = ClientVersion.V5_5_0.connect(east.cluster().nameServers())) {
@@ -101,7 +101,7 @@ final class SitePairingTest {
         Awaitility.await()
                 .atMost(ThreeNodes.LIMIT)
                 .until(
-                        () -> site.ask(NODE, "dr", "status").path(0),
+                        () -> site.query(NODE, "dr", "status").path(0),
                         link ->
                                 link.path("primary").asText().equals("east")
                                         && List.of(states).contains(link.path("state").asText()));

@@ -99,7 +99,7 @@ final class UncleanElectionTest {
 
         nodes.cluster().start(List.of(lost), ThreeNodes.LIMIT);
         nodes.await("both are in sync", () -> names("inSync").equals(Set.of("n1", "n2")));
-        JsonNode tail = nodes.ask(lost, "quarantine", "list").get(0);
+        JsonNode tail = nodes.query(lost, "quarantine", "list").get(0);
         assertEquals(UNREPLICATED, tail.path("messages").asInt());
         assertTrue(UNREPLICATED <= lostMax, "the preview's maximum loss was" + lostMax);
         refused(survivor + " is master");
@@ -120,7 +120,7 @@ final class UncleanElectionTest {
     }
 
     private JsonNode group() {
-        return nodes.ask(WITNESS, "broker-group", "list").get(0);
+        return nodes.query(WITNESS, "broker-group", "list").get(0);
     }
 
     private Set<String> names(String field) {
@@ -130,14 +130,14 @@ final class UncleanElectionTest {
     }
 
     private JsonNode preview() {
-        return nodes.ask(WITNESS, "broker-group", "elect-unclean", ThreeNodes.GROUP, "--dry-run")
+        return nodes.query(WITNESS, "broker-group", "elect-unclean", ThreeNodes.GROUP, "--dry-run")
                 .get(0);
     }
 
     private void refused(String why) {
         nodes.awaitStable(WITNESS);
         Outcome outcome =
-                nodes.tell(WITNESS, "broker-group", "elect-unclean", ThreeNodes.GROUP, "--yes");
+                nodes.execute(WITNESS, "broker-group", "elect-unclean", ThreeNodes.GROUP, "--yes");
         assertEquals(1, outcome.code(), outcome::toString);
         assertTrue(outcome.err().contains(why), outcome::toString);
     }

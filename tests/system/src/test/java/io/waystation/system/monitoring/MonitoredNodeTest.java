@@ -42,7 +42,7 @@ import java.util.zip.ZipFile;
 
 /** Sets up a node without a browser, and tests its monitoring endpoints and terminal commands. */
 class MonitoredNodeTest {
-    private static final int PORT = FreePorts.row(2);
+    private static final int PORT = FreePorts.allocate(2);
     private static final String CONSOLE = "http://127.0.0.1:" + PORT;
     private static final String PROMETHEUS = "127.0.0.1:" + (PORT + 1);
     private static final String PASSWORD = "correct horse 7";
@@ -125,8 +125,8 @@ class MonitoredNodeTest {
     @Test
     void aResetWarnsOfAnUnknownGroup() {
         CommandLine.Outcome reset =
-                CommandLine.tell(
-                        NODE.folder(),
+                CommandLine.runOnNode(
+                        NODE.directory(),
                         "group",
                         "reset",
                         "biling",
@@ -162,7 +162,7 @@ class MonitoredNodeTest {
                                 "--storage.tsdb.path=data",
                                 "--web.listen-address=" + PROMETHEUS)
                         .directory(directory.toFile())
-                        .redirectError(NODE.folder().resolve("prometheus.log").toFile())
+                        .redirectError(NODE.directory().resolve("prometheus.log").toFile())
                         .start();
         try {
             JsonNode rules =
@@ -225,7 +225,7 @@ class MonitoredNodeTest {
                 CommandLine.run(
                         environment,
                         "",
-                        Stream.concat(Stream.of(arguments), Stream.of("--home=" + NODE.folder()))
+                        Stream.concat(Stream.of(arguments), Stream.of("--home=" + NODE.directory()))
                                 .toArray(String[]::new));
         assertEquals(0, outcome.code(), outcome::err);
         return outcome.out().strip();
@@ -240,7 +240,7 @@ class MonitoredNodeTest {
                 .putAll(
                         Map.of(
                                 "WAYSTATION_HOME",
-                                NODE.folder().toString(),
+                                NODE.directory().toString(),
                                 "JAVA_HOME",
                                 System.getProperty("java.home"),
                                 "SHELL",

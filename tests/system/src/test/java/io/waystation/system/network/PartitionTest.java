@@ -134,7 +134,7 @@ class PartitionTest {
         assertTrue(isForwardCut ? callerEnd.send(CALLED, lost) : calledEnd.send(CALLER, lost));
         calledEvents.expect("-n1");
         callerEvents.expect("-n2");
-        relay.pass();
+        relay.release();
         awaitConnected();
     }
 

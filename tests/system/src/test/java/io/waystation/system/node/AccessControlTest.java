@@ -67,7 +67,7 @@ import java.util.stream.Stream;
 final class AccessControlTest extends ClientTest {
     private static final int NO_PERMISSION = 16;
     private static final String PASSWORD = "correct horse 7";
-    private static final int CONSOLE = FreePorts.row(1);
+    private static final int CONSOLE = FreePorts.allocate(1);
 
     /** The delay levels redeliver a failed message after one second. */
     private static final DedicatedServer SERVER =
@@ -113,7 +113,7 @@ final class AccessControlTest extends ClientTest {
     }
 
     private static void createAdministrator() throws Exception {
-        Path code = SERVER.get().folder().resolve("data/setup-code");
+        Path code = SERVER.get().directory().resolve("data/setup-code");
         await().until(() -> Files.exists(code));
         String body =
                 "{\"code\": \"%s\", \"name\": \"admin\", \"password\": \"%s\"}"
@@ -138,7 +138,7 @@ final class AccessControlTest extends ClientTest {
         List<String> arguments = new ArrayList<>(List.of("create", accessKey));
         arguments.addAll(List.of(permissions));
         return Files.writeString(
-                SERVER.get().folder().resolve(accessKey + ".keys"),
+                SERVER.get().directory().resolve(accessKey + ".keys"),
                 command(arguments.toArray(String[]::new)));
     }
 
@@ -155,7 +155,7 @@ final class AccessControlTest extends ClientTest {
 
     @EachClient
     void authorizedClientSendsAndReceives(ClientVersion version) {
-        RocketClient client = connect(version, Identity.by(shop));
+        RocketClient client = connect(version, Identity.withCredentials(shop));
         client.producer("P-" + group).send(Outgoing.of(topic, "sent"));
         client.transactionProducer("P-" + group + "-t", message -> Outcome.COMMIT)
                 .send(Outgoing.of(topic, "committed"), Outcome.COMMIT);
@@ -179,15 +179,15 @@ final class AccessControlTest extends ClientTest {
                 topic);
         assertSendRefused(
                 "client user shop lacks PUB on topic T-secret",
-                connect(version, Identity.by(shop)),
+                connect(version, Identity.withCredentials(shop)),
                 "T-secret");
     }
 
     /** Returns an identity with the given access key and a wrong secret key. */
     private Identity withWrongSecret(String accessKey) throws IOException {
-        return Identity.by(
+        return Identity.withCredentials(
                 Files.writeString(
-                        server().folder().resolve("stranger.keys"),
+                        server().directory().resolve("stranger.keys"),
                         new Credentials(accessKey, "another-secret").text()));
     }
 
@@ -210,11 +210,11 @@ final class AccessControlTest extends ClientTest {
     void grantedPermissionAppliesToRunningConsumer(ClientVersion version) throws Exception {
         String name = "reader-" + version.name();
         Path keys = createUser(name, "--topic", "T-*=SUB", "--group", group + "=DENY");
-        connect(version, Identity.by(shop))
+        connect(version, Identity.withCredentials(shop))
                 .producer("P-" + group)
                 .send(Outgoing.of(topic, "early"));
         PushConsumer consumer =
-                connect(version, Identity.by(keys))
+                connect(version, Identity.withCredentials(keys))
                         .pushConsumer(PushOptions.of(group, topic), received::add);
         await().until(
                         () ->
@@ -239,7 +239,7 @@ final class AccessControlTest extends ClientTest {
         killServer();
         assertSendRefused("no access key", connect(ClientVersion.V5_5_0), topic);
         assertTrue(
-                connect(ClientVersion.V5_5_0, Identity.by(shop))
+                connect(ClientVersion.V5_5_0, Identity.withCredentials(shop))
                         .producer(group)
                         .send(Outgoing.of(topic, "after"))
                         .ok());
@@ -249,9 +249,9 @@ final class AccessControlTest extends ClientTest {
     void mqadminRequiresAdministratorKeys(ClientVersion version) {
         String broker = server().brokerAddress();
         String[] status = {"brokerStatus", "-b", broker};
-        String shown = mqadmin(connect(version, Identity.by(administrator)), status);
+        String shown = mqadmin(connect(version, Identity.withCredentials(administrator)), status);
         assertTrue(shown.contains("putTps"), shown);
-        String refused = mqadmin(connect(version, Identity.by(shop)), status);
+        String refused = mqadmin(connect(version, Identity.withCredentials(shop)), status);
         assertTrue(refused.contains("client user shop is not an administrator"), refused);
     }
 
@@ -261,9 +261,9 @@ final class AccessControlTest extends ClientTest {
     void onlyAnAdministratorChangesTheNameServer(ClientVersion version) {
         String[] put = {"updateKvConfig", "-s", "space", "-k", "key", "-v", "value"};
 
-        String refused = mqadmin(connect(version, Identity.by(shop)), put);
+        String refused = mqadmin(connect(version, Identity.withCredentials(shop)), put);
         assertTrue(refused.contains("require the keys of an administrator"), refused);
-        String done = mqadmin(connect(version, Identity.by(administrator)), put);
+        String done = mqadmin(connect(version, Identity.withCredentials(administrator)), put);
         assertTrue(done.contains("success"), done);
     }
 
@@ -296,7 +296,7 @@ final class AccessControlTest extends ClientTest {
     /** The node's console and commands run with {@code --home} also send requests to brokers. */
     @Test
     void theNodeItselfIsNotLockedOut() throws Exception {
-        String home = server().folder().toString();
+        String home = server().directory().toString();
         CommandLine.Outcome own = CommandLine.run("", "group", "list", "--home", home);
         assertEquals(0, own.code(), own::err);
         CommandLine.Outcome group = CommandLine.run("", "broker-group", "list", "--home", home);

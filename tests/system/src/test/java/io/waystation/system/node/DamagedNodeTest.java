@@ -169,7 +169,7 @@ final class DamagedNodeTest extends ClientTest {
 
     /** Returns the first file below a store directory whose name starts with {@code name}. */
     private Path fileWith(String directory, String name) throws IOException {
-        Path store = node.folder().resolve("data/groups").resolve(node.brokerName());
+        Path store = node.directory().resolve("data/groups").resolve(node.brokerName());
         try (Stream<Path> files = Files.walk(store.resolve(directory))) {
             return files.filter(file -> file.getFileName().toString().startsWith(name))
                     .findFirst()

@@ -171,7 +171,7 @@ final class HostileInputTest extends ClientTest {
      * connection.
      */
     private void checkLog(int count) throws IOException {
-        List<String> lines = Files.readAllLines(server().folder().resolve("log/waystation.log"));
+        List<String> lines = Files.readAllLines(server().directory().resolve("log/waystation.log"));
         assertEquals(List.of(), lines.stream().filter(line -> line.contains("LEAK")).toList());
         assertEquals(List.of(), lines.stream().filter(line -> line.contains("ERROR")).toList());
         long warnings = lines.stream().filter(line -> line.contains(" WARN ")).count();

@@ -86,7 +86,7 @@ final class ResourceLimitsTest extends ClientTest {
                                 i % 2 == 0 ? server().brokerAddress() : server().nameServer()));
             }
             for (int i = 0; i < SENDS_PER_ROLL; i++) {
-                RawConnection.Answer response = send(producer, 0);
+                RawConnection.Response response = send(producer, 0);
                 assertEquals(0, response.code(), response.remark());
             }
             await().until(() -> log().contains("file descriptors is nearly reached"));
@@ -220,7 +220,7 @@ final class ResourceLimitsTest extends ClientTest {
     /** Without a spare file the journal only refuses sends, and the group does not stop. */
     private void awaitSpareJournalFile() {
         Path journal =
-                server().folder().resolve("data/groups/" + server().brokerName() + "/journal");
+                server().directory().resolve("data/groups/" + server().brokerName() + "/journal");
         await().until(
                         () -> {
                             try (Stream<Path> files = Files.list(journal)) {
@@ -233,7 +233,7 @@ final class ResourceLimitsTest extends ClientTest {
                         });
     }
 
-    private RawConnection.Answer send(RawConnection connection, int queueId) {
+    private RawConnection.Response send(RawConnection connection, int queueId) {
         return connection.call(
                 SEND_V2,
                 Map.of(
@@ -258,7 +258,7 @@ final class ResourceLimitsTest extends ClientTest {
 
     /** Sends on new connections until one succeeds, and returns the message's offset. */
     private long awaitSend() {
-        RawConnection.Answer stored =
+        RawConnection.Response stored =
                 await().ignoreExceptions()
                         .until(
                                 () -> {
@@ -272,12 +272,12 @@ final class ResourceLimitsTest extends ClientTest {
     }
 
     private String log() throws IOException {
-        return Files.readString(server().folder().resolve("log/waystation.log"));
+        return Files.readString(server().directory().resolve("log/waystation.log"));
     }
 
     private String status() throws Exception {
         CommandLine.Outcome status =
-                CommandLine.run("", "status", "--home", server().folder().toString());
+                CommandLine.run("", "status", "--home", server().directory().toString());
         assertEquals(0, status.code(), status.err());
         return status.out();
     }

@@ -31,7 +31,7 @@ class FirstRunTest {
 
         assertEquals(
                 List.of(),
-                Files.readAllLines(node.folder().resolve("log/waystation.log")).stream()
+                Files.readAllLines(node.directory().resolve("log/waystation.log")).stream()
                         .filter(line -> line.matches(".*( ERROR |Atmosphere|Hazelcast|Vaadin).*"))
                         .toList());
     }
@@ -53,7 +53,7 @@ class FirstRunTest {
                 CommandLine.run(
                         Map.of(),
                         input,
-                        Stream.concat(Stream.of(arguments), Stream.of("--home=" + node.folder()))
+                        Stream.concat(Stream.of(arguments), Stream.of("--home=" + node.directory()))
                                 .toArray(String[]::new));
         assertEquals(0, outcome.code(), outcome::err);
         return outcome.out();

@@ -146,7 +146,7 @@ final class PopConsumerTest extends ClientTest {
         Admin admin = client.admin();
         admin.putTopic(server().brokerAddress(), topic, queues, 6);
         await().ignoreExceptions().until(() -> admin.topics().contains(topic));
-        admin.askByPop(server().brokerAddress(), topic, group);
+        admin.enablePop(server().brokerAddress(), topic, group);
     }
 
     private Set<String> send(RocketClient client, String prefix) {

@@ -21,7 +21,7 @@ import io.waystation.system.client.Received;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.server.ServerKind;
 import io.waystation.system.wire.RawConnection;
-import io.waystation.system.wire.RawConnection.Answer;
+import io.waystation.system.wire.RawConnection.Response;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -146,7 +146,7 @@ final class RefusalTest extends ClientTest {
     @ValueSource(strings = {"SCHEDULE_TOPIC_XXXX", "RMQ_SYS_TRANS_HALF_TOPIC"})
     void refusesToWriteToSystemTopics(String systemTopic) {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer response = connection.call(SEND_V2, sendTo(systemTopic), "body");
+            Response response = connection.call(SEND_V2, sendTo(systemTopic), "body");
             assertEquals(NO_PERMISSION, response.code(), response::toString);
             assertFalse(response.remark().isEmpty());
         }
@@ -164,7 +164,7 @@ final class RefusalTest extends ClientTest {
     @ValueSource(strings = {"bad$topic", "bad topic", "ümlaut"})
     void refusesIllegalTopicNames(String illegal) {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer response = connection.call(SEND_V2, sendTo(illegal), "body");
+            Response response = connection.call(SEND_V2, sendTo(illegal), "body");
             assertEquals(INVALID_PARAMETER, response.code(), response::toString);
             assertFalse(response.remark().isEmpty());
             assertEquals(0, connection.call(SEND_V2, sendTo(topic), "body").code());
@@ -174,7 +174,7 @@ final class RefusalTest extends ClientTest {
     @Test
     void refusesTopicNamesOver127Characters() {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer response = connection.call(SEND_V2, sendTo("t".repeat(128)), "body");
+            Response response = connection.call(SEND_V2, sendTo("t".repeat(128)), "body");
             assertEquals(INVALID_PARAMETER, response.code(), response::toString);
         }
     }
@@ -182,7 +182,7 @@ final class RefusalTest extends ClientTest {
     @Test
     void refusesAPullFromAnUnknownTopic() {
         try (RawConnection connection = RawConnection.open(server().brokerAddress())) {
-            Answer response = connection.call(PULL, pullFrom("T-nowhere"), "");
+            Response response = connection.call(PULL, pullFrom("T-nowhere"), "");
             assertEquals(TOPIC_NOT_EXIST, response.code(), response::toString);
             assertTrue(response.remark().contains("T-nowhere"), response::toString);
         }
@@ -192,7 +192,7 @@ final class RefusalTest extends ClientTest {
     void refusesAnUnknownRequestCode() {
         for (String address : new String[] {server().brokerAddress(), server().nameServer()}) {
             try (RawConnection connection = RawConnection.open(address)) {
-                Answer response = connection.call(UNKNOWN_COMMAND, Map.of(), "");
+                Response response = connection.call(UNKNOWN_COMMAND, Map.of(), "");
                 assertEquals(NOT_SUPPORTED, response.code(), response::toString);
             }
         }

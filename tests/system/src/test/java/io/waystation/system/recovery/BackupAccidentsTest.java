@@ -85,7 +85,7 @@ final class BackupAccidentsTest {
             disk.fill("ballast", firstBytes + SPARE_BYTES);
             Path link = Files.createSymbolicLink(directory.resolve("link"), disk.file(""));
             Path target = link.resolve("backup");
-            expect(1, "are free", nodes.tell("n1", "backup", "create", "--to=" + target));
+            expect(1, "are free", nodes.execute("n1", "backup", "create", "--to=" + target));
             assertTrue(Files.exists(target.resolve("g1/manifest")));
 
             expect(1, "lacks the groups [g2]", offline("verify", target));
@@ -114,7 +114,7 @@ final class BackupAccidentsTest {
         nodes.cluster().killAll();
         nodes.cluster().start(List.of("n1"), ThreeNodes.LIMIT);
         Path target = directory.resolve("backup");
-        Outcome created = nodes.tell("n1", Runbook.command("want a copy", target));
+        Outcome created = nodes.execute("n1", Runbook.command("want a copy", target));
         expect(0, "Group g2 had no reachable master", created);
         expect(0, "The controller had no leader", created);
         assertFalse(created.err().contains("are missing"), created::err);
@@ -135,13 +135,13 @@ final class BackupAccidentsTest {
     }
 
     private boolean hasLocationAlarm() {
-        return nodes.tell("n2", "cluster", "check", "--json")
+        return nodes.execute("n2", "cluster", "check", "--json")
                 .out()
                 .contains("is inside the data directory");
     }
 
     private JsonNode create(Path target) throws Exception {
-        Outcome outcome = nodes.tell("n1", "backup", "create", "--to=" + target, "--json");
+        Outcome outcome = nodes.execute("n1", "backup", "create", "--to=" + target, "--json");
         expect(0, "", outcome);
         return ThreeNodes.JSON.readTree(outcome.out());
     }

@@ -40,7 +40,7 @@ final class GrownCluster implements AutoCloseable {
     private static final String TIMEOUT = "--timeout=" + LIMIT.toSeconds();
     private static final int PORTS = 8;
 
-    private final Path directory = ServerKind.WAYSTATION.emptyFolder();
+    private final Path directory = ServerKind.WAYSTATION.newDirectory();
     private final Map<String, Integer> firstPorts = new HashMap<>();
     private final Map<String, Process> processes = new HashMap<>();
 
@@ -49,7 +49,7 @@ final class GrownCluster implements AutoCloseable {
      */
     void create(String strategy) throws Exception {
         for (String node : NAMES) {
-            int port = FreePorts.row(PORTS);
+            int port = FreePorts.allocate(PORTS);
             firstPorts.put(node, port);
             Files.createDirectories(home(node).resolve("etc"));
             Files.writeString(
@@ -115,7 +115,7 @@ final class GrownCluster implements AutoCloseable {
     void move(List<String> nodes) throws IOException {
         for (String moved : nodes) {
             int before = firstPort(moved);
-            int after = FreePorts.row(PORTS);
+            int after = FreePorts.allocate(PORTS);
             firstPorts.put(moved, after);
             for (String node : nodes) {
                 String text = Files.readString(settings(node));
@@ -171,7 +171,7 @@ final class GrownCluster implements AutoCloseable {
     }
 
     Outcome attempt(String node, String... command) {
-        return CommandLine.tell(home(node), command);
+        return CommandLine.runOnNode(home(node), command);
     }
 
     String run(String node, String... command) {

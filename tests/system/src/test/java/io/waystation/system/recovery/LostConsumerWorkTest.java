@@ -127,7 +127,7 @@ final class LostConsumerWorkTest {
         }
         node.stop();
         // An earlier release moves the store to this directory when the node joins a cluster.
-        Path store = node.folder().resolve("data/groups").resolve(node.brokerName());
+        Path store = node.directory().resolve("data/groups").resolve(node.brokerName());
         Files.move(store, store.resolveSibling(node.brokerName() + ".left"));
         node.start();
         run("topic", "create", TOPIC);
@@ -198,7 +198,7 @@ final class LostConsumerWorkTest {
      * otherwise an empty object.
      */
     private JsonNode run(String... command) throws IOException {
-        CommandLine.Outcome outcome = CommandLine.tell(node.folder(), command);
+        CommandLine.Outcome outcome = CommandLine.runOnNode(node.directory(), command);
         assertEquals(0, outcome.code(), outcome::toString);
         return ThreeNodes.JSON.readTree(List.of(command).contains("--json") ? outcome.out() : "{}");
     }

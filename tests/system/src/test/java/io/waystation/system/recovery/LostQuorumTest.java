@@ -78,7 +78,7 @@ final class LostQuorumTest {
             Outcome status = CommandLine.run("", "status", "--home=" + nodes.home(SURVIVOR));
             assertEquals(0, status.code());
             assertTrue(status.out().matches("(?s).*degraded.*no controller leader.*"), status::out);
-            Outcome refused = nodes.tell(SURVIVOR, "send", TOPIC, "refused");
+            Outcome refused = nodes.execute(SURVIVOR, "send", TOPIC, "refused");
             assertEquals(1, refused.code());
             assertTrue(refused.err().contains("no controller leader"), refused::err);
             nodes.cluster().kill(SURVIVOR);
@@ -88,7 +88,7 @@ final class LostQuorumTest {
             assertTrue(preview.err().contains("1 accounts"), preview::err);
             assertEquals(1, recover(nodes).code(), "--yes is missing");
             assertTrue(Files.notExists(nodes.home(SURVIVOR).resolve("data/controller.replaced-1")));
-            Outcome recovered = nodes.tell(SURVIVOR, Runbook.command("Most voters"));
+            Outcome recovered = nodes.execute(SURVIVOR, Runbook.command("Most voters"));
             assertEquals(0, recovered.code(), recovered::err);
             assertEquals(preview.out(), recovered.out());
             nodes.cluster().start(List.of(SURVIVOR), LIMIT);
@@ -98,7 +98,7 @@ final class LostQuorumTest {
             awaitComplete(nodes);
             assertTrue(
                     send(nodes, "after").stream().allMatch(receipt -> receipt.offset() > 1L << 40));
-            assertEquals(0, nodes.ask(SURVIVOR, "quarantine", "list").size());
+            assertEquals(0, nodes.query(SURVIVOR, "quarantine", "list").size());
             try (ConsoleApi api = new ConsoleApi(nodes.home("n3"))) {
                 api.signIn();
                 assertEquals(
@@ -132,7 +132,7 @@ final class LostQuorumTest {
             eventually()
                     .until(
                             () ->
-                                    nodes.tell(SURVIVOR, "cluster", "check")
+                                    nodes.execute(SURVIVOR, "cluster", "check")
                                             .out()
                                             .contains("returned with data"));
             awaitComplete(nodes);
@@ -174,7 +174,7 @@ final class LostQuorumTest {
         eventually()
                 .untilAsserted(
                         () -> {
-                            JsonNode groups = nodes.ask(SURVIVOR, "broker-group", "list");
+                            JsonNode groups = nodes.query(SURVIVOR, "broker-group", "list");
                             assertEquals(
                                     STRATEGIES,
                                     Set.copyOf(groups.findValuesAsText("strategy")),
@@ -187,7 +187,8 @@ final class LostQuorumTest {
                                                     groups::toString));
                             assertEquals(
                                     List.of("true", "true", "true"),
-                                    nodes.ask(SURVIVOR, "voter", "list").findValuesAsText("votes"));
+                                    nodes.query(SURVIVOR, "voter", "list")
+                                            .findValuesAsText("votes"));
                         });
     }
 
@@ -196,7 +197,7 @@ final class LostQuorumTest {
                 .until(
                         () ->
                                 LOST.containsAll(
-                                        nodes.ask("n2", "broker-group", "list")
+                                        nodes.query("n2", "broker-group", "list")
                                                 .findValuesAsText("master")));
     }
 
@@ -257,11 +258,11 @@ final class LostQuorumTest {
 
     private Set<String> quarantined(ThreeNodes nodes, String node) throws IOException {
         Set<String> bodies = new TreeSet<>();
-        for (JsonNode entry : nodes.ask(node, "quarantine", "list")) {
+        for (JsonNode entry : nodes.query(node, "quarantine", "list")) {
             if (entry.path("node").asText(node).equals(node)) {
                 Path out = Files.createTempDirectory(directory, "export");
                 Outcome exported =
-                        nodes.tell(
+                        nodes.execute(
                                 node,
                                 "quarantine",
                                 "export",

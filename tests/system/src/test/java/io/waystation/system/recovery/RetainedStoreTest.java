@@ -51,9 +51,9 @@ final class RetainedStoreTest {
             nodes.await("the election", () -> hasAlarm(nodes, ELECTED_WITHOUT));
             nodes.await(
                     "two replicas in sync",
-                    () -> nodes.ask("n1", "broker-group", "list").at("/0/inSync").size() == 2);
+                    () -> nodes.query("n1", "broker-group", "list").at("/0/inSync").size() == 2);
             Outcome preview =
-                    nodes.tell("n1", "broker-group", "remove-replica", "g1", "n3", "--dry-run");
+                    nodes.execute("n1", "broker-group", "remove-replica", "g1", "n3", "--dry-run");
             assertTrue(preview.err().contains("g1 has no redundancy"), preview::toString);
             nodes.run("n1", Runbook.command("ELECTED_WITHOUT_REPLICA", "g1", "n3"));
             nodes.await("the end of that alarm", () -> !hasAlarm(nodes, ELECTED_WITHOUT));
@@ -66,30 +66,31 @@ final class RetainedStoreTest {
             nodes.await(
                     "the store in the list of n2",
                     () ->
-                            nodes.ask("n2", "quarantine", "list")
+                            nodes.query("n2", "quarantine", "list")
                                     .findValuesAsText("id")
                                     .contains(ID));
             nodes.run("n2", "quarantine", "export", ID, "--out", out.toString());
             assertEquals(MESSAGES, Files.readAllLines(out.resolve("messages.jsonl")).size());
             // The preview succeeds once n2 can reach the master.
-            nodes.ask("n2", "quarantine", "republish", ID, "--dry-run");
+            nodes.query("n2", "quarantine", "republish", ID, "--dry-run");
             assertEquals(
                     List.of("stored already"),
                     nodes.run("n2", Runbook.command("REPLICA_AHEAD", ID))
                             .findValuesAsText("result"));
 
-            Outcome elsewhere = nodes.tell("n1", "quarantine", "remove", "g1.removed-1", "--yes");
+            Outcome elsewhere =
+                    nodes.execute("n1", "quarantine", "remove", "g1.removed-1", "--yes");
             assertEquals(1, elsewhere.code(), elsewhere::toString);
-            assertEquals(0, nodes.tell("n1", Runbook.command("QUARANTINE_FULL", ID)).code());
+            assertEquals(0, nodes.execute("n1", Runbook.command("QUARANTINE_FULL", ID)).code());
             assertTrue(store(nodes).isMissingNode());
             assertFalse(Files.exists(nodes.home("n3").resolve("data/groups/g1.removed-1/state")));
-            for (String tail : nodes.ask("n1", "quarantine", "list").findValuesAsText("id")) {
-                assertEquals(0, nodes.tell("n1", "quarantine", "remove", tail, "--yes").code());
+            for (String tail : nodes.query("n1", "quarantine", "list").findValuesAsText("id")) {
+                assertEquals(0, nodes.execute("n1", "quarantine", "remove", tail, "--yes").code());
             }
             nodes.await("the end of the alarm", () -> !hasAlarm(nodes, "QUARANTINE"));
 
             nodes.cluster().kill("n3");
-            Outcome partial = nodes.tell("n1", "quarantine", "list");
+            Outcome partial = nodes.execute("n1", "quarantine", "list");
             assertTrue(
                     partial.err().contains("lacks the quarantine of node n3"), partial::toString);
         }
@@ -116,14 +117,14 @@ final class RetainedStoreTest {
             }
 
             Outcome partial =
-                    nodes.tell("n1", "quarantine", "export", ID, "--out", out + "/partial");
+                    nodes.execute("n1", "quarantine", "export", ID, "--out", out + "/partial");
             assertEquals(1, partial.code(), partial::toString);
             assertTrue(partial.err().contains("incomplete: 1 damaged records"), partial::toString);
             assertEquals(
                     MESSAGES - 1, Files.readAllLines(out.resolve("partial/messages.jsonl")).size());
 
             Files.write(store.resolve("state/data.mdb"), new byte[64 << 10]);
-            Outcome none = nodes.tell("n1", "quarantine", "export", ID, "--out", out + "/none");
+            Outcome none = nodes.execute("n1", "quarantine", "export", ID, "--out", out + "/none");
             assertEquals(1, none.code(), none::toString);
             assertTrue(none.err().contains("Cannot read g1.removed-1"), none::toString);
             assertFalse(Files.exists(out.resolve("none")));
@@ -131,11 +132,11 @@ final class RetainedStoreTest {
     }
 
     private static JsonNode store(ThreeNodes nodes) {
-        JsonNode entries = nodes.ask("n1", "quarantine", "list");
+        JsonNode entries = nodes.query("n1", "quarantine", "list");
         return entries.path(entries.findValuesAsText("id").indexOf(ID));
     }
 
     private static boolean hasAlarm(ThreeNodes nodes, String kind) {
-        return nodes.tell("n1", "cluster", "check").out().contains(kind);
+        return nodes.execute("n1", "cluster", "check").out().contains(kind);
     }
 }

@@ -53,7 +53,7 @@ final class StalledDiskTest {
                     System.out.printf(
                             "%s: sends resumed after %s%n",
                             strategy, Duration.ofNanos(System.nanoTime() - startNs));
-                    Outcome check = nodes.tell(other, "cluster", "check");
+                    Outcome check = nodes.execute(other, "cluster", "check");
                     assertEquals(1, check.code(), check::toString);
                     assertTrue(check.out().contains("DISK_STALLED, " + stalled), check::toString);
                     assertNotEquals(stalled, nodes.cluster().controllerLeader());
@@ -65,7 +65,7 @@ final class StalledDiskTest {
                 nodes.cluster().awaitInSync(ThreeNodes.LIMIT);
                 nodes.await(
                         "a healthy cluster",
-                        () -> nodes.tell(other, "cluster", "check").code() == 0);
+                        () -> nodes.execute(other, "cluster", "check").code() == 0);
                 nodes.awaitStable(other);
                 nodes.run(other, "broker-group", "hand-over", GROUP, stalled);
                 messages.awaitMoreIn(GROUP);

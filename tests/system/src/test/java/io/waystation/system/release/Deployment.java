@@ -243,7 +243,7 @@ final class Deployment implements AutoCloseable {
 
     /** Runs a command of the current release once. */
     Outcome attempt(String node, String... command) {
-        return CommandLine.tell(directory.resolve(node), command);
+        return CommandLine.runOnNode(directory.resolve(node), command);
     }
 
     Waystation connect() {

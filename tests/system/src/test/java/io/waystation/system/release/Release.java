@@ -66,7 +66,7 @@ record Release(Path tree) {
     String run(Path home, String... arguments) throws IOException, InterruptedException {
         // The status and backup commands write to System.out, so they need a separate process.
         if (equals(CURRENT) && !List.of("status", "backup").contains(arguments[0])) {
-            Outcome outcome = CommandLine.tell(home, arguments);
+            Outcome outcome = CommandLine.runOnNode(home, arguments);
             assertEquals(0, outcome.code(), () -> List.of(arguments) + ": " + outcome);
             return outcome.out();
         }
@@ -76,7 +76,7 @@ record Release(Path tree) {
     /** Runs a {@code waystation} command that may fail. */
     int exitCode(Path home, String... arguments) throws IOException, InterruptedException {
         return equals(CURRENT)
-                ? CommandLine.tell(home, arguments).code()
+                ? CommandLine.runOnNode(home, arguments).code()
                 : command(home, arguments)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)

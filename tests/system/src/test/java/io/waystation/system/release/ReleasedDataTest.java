@@ -189,6 +189,6 @@ final class ReleasedDataTest {
     }
 
     private static Deployment deploy(Fixture fixture) {
-        return fixture.deploy(Release.CURRENT, ServerKind.WAYSTATION.emptyFolder());
+        return fixture.deploy(Release.CURRENT, ServerKind.WAYSTATION.newDirectory());
     }
 }

@@ -63,7 +63,7 @@ final class RollingUpgradeTest {
                                 from.installed(),
                                 strategy,
                                 groups,
-                                ServerKind.WAYSTATION.emptyFolder());
+                                ServerKind.WAYSTATION.newDirectory());
                 ConsoleApi api = nodes.api()) {
             nodes.start();
             if (from.hasLevelTwo()) {

@@ -28,7 +28,7 @@ final class SiteUpgradeTest {
         Release previous = Released.SECOND.installed();
         try (Deployment nodes =
                         Deployment.ofTwoSites(
-                                previous, "sync", ServerKind.WAYSTATION.emptyFolder());
+                                previous, "sync", ServerKind.WAYSTATION.newDirectory());
                 ConsoleApi api = nodes.api()) {
             nodes.start();
             api.createUsers();

@@ -61,7 +61,7 @@ final class NameServerClusterTest {
 
     @BeforeAll
     static void start() {
-        int firstPort = FreePorts.row(NODES);
+        int firstPort = FreePorts.allocate(NODES);
         String members =
                 IntStream.range(firstPort, firstPort + NODES)
                         .mapToObj(port -> "127.0.0.1:" + port)
@@ -148,7 +148,7 @@ final class NameServerClusterTest {
                     topic,
                     QUEUES,
                     QueueData.PERM_READ | QueueData.PERM_WRITE);
-            admin.askByPop(node.brokerAddress(), topic, "C-pop");
+            admin.enablePop(node.brokerAddress(), topic, "C-pop");
         }
         Set<String> popped = new ConcurrentSkipListSet<>();
         client.popConsumer(

@@ -72,7 +72,7 @@ final class ZonesTest {
     /** The timeout for receiving one round of messages, which may need one rebalance. */
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(90);
 
-    private final int firstPort = FreePorts.row(2);
+    private final int firstPort = FreePorts.allocate(2);
     private final MessageServer east = node(EAST, 0);
     private final MessageServer west = node(WEST, 1);
     private final Map<String, Producer> producers = new TreeMap<>();
@@ -160,8 +160,8 @@ final class ZonesTest {
         }
         Admin admin = connect(WEST).admin();
         for (MessageServer node : List.of(east, west)) {
-            admin.askByPop(node.brokerAddress(), LOCAL, POPPING);
-            admin.askByPop(node.brokerAddress(), OTHER, POPPING);
+            admin.enablePop(node.brokerAddress(), LOCAL, POPPING);
+            admin.enablePop(node.brokerAddress(), OTHER, POPPING);
         }
     }
 

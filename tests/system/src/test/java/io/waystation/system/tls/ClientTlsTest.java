@@ -119,7 +119,8 @@ class ClientTlsTest {
     @Test
     void theCommandLineConnectsOrExplainsWhyNot() {
         Outcome local =
-                CommandLine.tell(node.folder(), "topic", "create", "secured", "--timeout=60");
+                CommandLine.runOnNode(
+                        node.directory(), "topic", "create", "secured", "--timeout=60");
         assertEquals(0, local.code(), local::err);
         assertContains("secured", listTopics(node.nameServer(), "--ca=" + authorities).out());
 
@@ -137,7 +138,7 @@ class ClientTlsTest {
     }
 
     private static Outcome listTopics(String nameServer, String option) {
-        return CommandLine.runHere("topic", "list", "--nameserver=" + nameServer, option);
+        return CommandLine.runInProcess("topic", "list", "--nameserver=" + nameServer, option);
     }
 
     @Test
@@ -185,7 +186,7 @@ class ClientTlsTest {
                             .filter(line -> line.matches(".* (WARN|ERROR) .*"))
                             .count(),
                     refused::logTail);
-            assertFalse(Files.exists(refused.folder().resolve("data/tls")));
+            assertFalse(Files.exists(refused.directory().resolve("data/tls")));
         }
     }
 

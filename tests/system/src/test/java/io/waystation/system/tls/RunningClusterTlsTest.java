@@ -82,7 +82,7 @@ class RunningClusterTlsTest {
             administer("prepare-ca", "--import=" + imported);
             administer("activate-ca");
             awaitAllNodes("issuer", "CN=Company CA");
-            assertEquals(Pem.of(company.chain()), nodes.tell("n1", "tls", "ca").out());
+            assertEquals(Pem.of(company.chain()), nodes.execute("n1", "tls", "ca").out());
             try (ApiClient api = localApi()) {
                 nodes.await(
                         "an expiry alarm for each node",

@@ -65,7 +65,7 @@ public final class NodesView extends LiveView<List<Node>> {
         action(Nodes.DRAIN_NODE, "drain", () -> withSelected(grid, this::drain));
         action(Nodes.UNDRAIN_NODE, "undrain", () -> withSelected(grid, this::undrain));
         action(Nodes.RESTART_NODE, "restart", () -> withSelected(grid, this::restart));
-        if (CurrentUser.operatorOrNull() != null && operator().setup().isAlone()) {
+        if (CurrentUser.operatorOrNull() != null && operator().setup().isStandalone()) {
             action(
                     NodeSetup.SET_UP_NODE,
                     "set-up",

@@ -67,7 +67,7 @@ public final class LogView extends LiveView<String> {
     }
 
     private void chooseFile(Operator operator) {
-        List<String> files = operator.diagnosis().files();
+        List<String> files = operator.diagnostics().files();
         Anchor export = new Anchor();
         export.setId("export-log");
         export.setText(getTranslation("button.export-log"));
@@ -84,7 +84,7 @@ public final class LogView extends LiveView<String> {
             event.setFileName(name);
             event.setContentType(name.endsWith(".gz") ? "application/gzip" : "text/plain");
             try {
-                operator.diagnosis().export(name, event.getOutputStream());
+                operator.diagnostics().export(name, event.getOutputStream());
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
@@ -96,13 +96,13 @@ public final class LogView extends LiveView<String> {
             event.setFileName("threads.txt");
             event.setContentType("text/plain; charset=utf-8");
             event.getOutputStream()
-                    .write(operator.diagnosis().threads().getBytes(StandardCharsets.UTF_8));
+                    .write(operator.diagnostics().threads().getBytes(StandardCharsets.UTF_8));
         };
     }
 
     @Override
     public String fetch(Operator operator) {
-        return operator.diagnosis().tail(filterText);
+        return operator.diagnostics().tail(filterText);
     }
 
     @Override

@@ -76,9 +76,9 @@ public final class SettingsView extends ConsoleView {
         field.setLabel(getTranslation(key));
         String help = getTranslation(key + ".help");
         field.setHelperText(
-                setting.initial().isEmpty()
+                setting.defaultValue().isEmpty()
                         ? help
-                        : help + " " + getTranslation("settings.initial", setting.initial()));
+                        : help + " " + getTranslation("settings.initial", setting.defaultValue()));
         return field;
     }
 
@@ -114,7 +114,8 @@ public final class SettingsView extends ConsoleView {
 
     private void test() {
         inBackground(
-                operator().alarms()::tellTest, () -> showInfo(getTranslation("settings.tested")));
+                operator().alarms()::sendTestNotification,
+                () -> showInfo(getTranslation("settings.tested")));
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class SetupView extends VerticalLayout
                                     name.getValue(),
                                     password.getValue(),
                                     CurrentUser.remoteAddress()));
-            boolean isStandalone = CurrentUser.operator().setup().isAlone();
+            boolean isStandalone = CurrentUser.operator().setup().isStandalone();
             getUI().ifPresent(ui -> ui.navigate(isStandalone ? "guide" : "welcome"));
         } catch (ManagementException e) {
             if (e.reason() == ManagementException.Reason.WRONG_SECRET) {

@@ -91,7 +91,7 @@ public final class SetupWizardView extends ConsoleView {
 
     @Override
     public void refresh() {
-        loaded = operator().setup().now();
+        loaded = operator().setup().current();
         name.setValue(loaded.name());
         zone.setValue(loaded.zone());
         address.setValue(loaded.address());

@@ -154,7 +154,7 @@ public final class TopologyView extends LiveView<TopologyReport> {
 
     @Override
     public TopologyReport fetch(Operator operator) {
-        return operator.setup().isAlone()
+        return operator.setup().isStandalone()
                 ? TopologyReport.NONE
                 : operator.nodeLifecycle().topology();
     }

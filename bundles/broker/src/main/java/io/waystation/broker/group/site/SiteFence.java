@@ -97,7 +97,7 @@ public final class SiteFence {
     }
 
     /** Returns why clients may not read here, or null if they may. */
-    public @Nullable String readObstacle() {
+    public @Nullable String readRefusal() {
         ReadLease lease = readLease;
         return !isMaster.getAsBoolean() && isValid(lease.epoch, lease.untilNs)
                 ? roleRefusal()

@@ -94,7 +94,7 @@ public final class SiteGate {
      * Returns why this node would not accept writes as master, or an empty string. Besides the site
      * fence, this covers a primary that makes no progress. Thread-safe.
      */
-    public String obstacle() {
+    public String unwritableReason() {
         return isStandby() ? refusal() : Objects.requireNonNullElse(fence.writeRefusal(), fault());
     }
 

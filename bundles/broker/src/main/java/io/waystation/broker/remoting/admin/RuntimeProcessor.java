@@ -58,7 +58,7 @@ public final class RuntimeProcessor {
                     }
                     String topic = request.optionalText("waitingFor");
                     if (topic != null) {
-                        long waiting = context.view().waiting(topic);
+                        long waiting = context.view().pendingCount(topic);
                         table.put("waystation.waiting", Long.toString(waiting));
                     }
                     if (request.optionalBoolean("zoneTraffic", false)) {
@@ -198,7 +198,7 @@ public final class RuntimeProcessor {
         line(text, "brokerId", 0);
         line(text, "brokerIP1", context.storeHost().toSocketAddress().getHostString());
         line(text, "listenPort", context.storeHost().port());
-        line(text, "autoCreateTopicEnable", setup.topics().isMadeOnFirstSend());
+        line(text, "autoCreateTopicEnable", setup.topics().createsTopics());
         line(text, "autoCreateSubscriptionGroup", setup.topics().createsGroups());
         line(text, "defaultTopicQueueNums", setup.topics().queues());
         line(text, "fileReservedTime", context.engine().retention().ageMsMax() / MS_PER_HOUR);

@@ -15,7 +15,7 @@ final class PendingNotification extends PopCommand {
     private final RemotingChannel channel;
     private final RemotingCommand request;
 
-    PendingNotification(RemotingChannel channel, RemotingCommand request, Wanted wanted) {
+    PendingNotification(RemotingChannel channel, RemotingCommand request, Parameters wanted) {
         super(wanted);
         this.channel = channel;
         this.request = request;
@@ -37,17 +37,17 @@ final class PendingNotification extends PopCommand {
     }
 
     @Override
-    protected void take(Place place, int attempts, ByteBuffer message) {
+    protected void addMessage(Location place, int attempts, ByteBuffer message) {
         throw new IllegalStateException("A notification takes no messages");
     }
 
     @Override
-    protected boolean read(Runnable task) {
+    protected boolean submitRead(Runnable task) {
         throw new IllegalStateException("A notification reads no messages");
     }
 
     @Override
-    protected boolean isGone() {
+    protected boolean isCancelled() {
         return !channel.isOpen();
     }
 
@@ -57,7 +57,7 @@ final class PendingNotification extends PopCommand {
     }
 
     @Override
-    protected void nothing(boolean isFull) {
+    protected void completeEmpty(boolean isFull) {
         respond(false, isFull);
     }
 

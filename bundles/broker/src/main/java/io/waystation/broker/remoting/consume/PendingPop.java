@@ -67,7 +67,7 @@ final class PendingPop extends PopCommand {
             BooleanSupplier isServed) {}
 
     private record Queue(String retryMark, int queueId) {
-        static Queue of(Place place) {
+        static Queue of(Location place) {
             if (!place.isRetry()) {
                 return new Queue(PopCheck.NORMAL, place.queueId());
             }
@@ -79,7 +79,7 @@ final class PendingPop extends PopCommand {
 
     private record Retried(Queue queue, StoredMessage message) {}
 
-    PendingPop(Origin origin, Wanted wanted, MessageFilter filter) {
+    PendingPop(Origin origin, Parameters wanted, MessageFilter filter) {
         super(wanted);
         this.origin = origin;
         this.filter = filter;
@@ -91,7 +91,7 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
-    protected boolean wants(ByteBuffer message) {
+    protected boolean accepts(ByteBuffer message) {
         return filter.passes(message);
     }
 
@@ -105,7 +105,7 @@ final class PendingPop extends PopCommand {
      * push consumer group.
      */
     @Override
-    protected boolean wantsRetry(String retryTopic, ByteBuffer message) {
+    protected boolean acceptsRetry(String retryTopic, ByteBuffer message) {
         if (Names.isPopRetryV2(retryTopic)) {
             return true;
         }
@@ -116,7 +116,7 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
-    protected void take(Place place, int attempts, ByteBuffer stored) {
+    protected void addMessage(Location place, int attempts, ByteBuffer stored) {
         ByteBuffer message = ClientCompatibility.decodable(stored, origin.request);
         takenBytes += message.remaining();
         origin.channel.flow().addResponseBytes(message.remaining());
@@ -138,7 +138,7 @@ final class PendingPop extends PopCommand {
 
     private void write(ByteBuffer message) {
         if (body.capacity() == 0) {
-            long full = (long) message.remaining() * wanted().messagesMax();
+            long full = (long) message.remaining() * parameters().messagesMax();
             body =
                     PooledByteBufAllocator.DEFAULT.directBuffer(
                             Math.clamp(full, BUFFER_BYTES_MIN, BUFFER_BYTES_MAX));
@@ -147,24 +147,24 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
-    protected boolean read(Runnable task) {
+    protected boolean submitRead(Runnable task) {
         return origin.context.readers().execute(task);
     }
 
     @Override
-    protected boolean hasRoom() {
+    protected boolean hasResponseMemory() {
         return origin.channel.flow().hasRoom();
     }
 
     @Override
-    protected boolean whenRoom(Runnable task) {
+    protected boolean whenMemoryAvailable(Runnable task) {
         return origin.channel
                 .flow()
                 .defer(
-                        this::read,
+                        this::submitRead,
                         () -> {
-                            if (isGone()) {
-                                nothing(false);
+                            if (isCancelled()) {
+                                completeEmpty(false);
                             } else {
                                 task.run();
                             }
@@ -177,7 +177,7 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
-    protected boolean isGone() {
+    protected boolean isCancelled() {
         return !origin.channel.isOpen() || isStandby();
     }
 
@@ -192,8 +192,8 @@ final class PendingPop extends PopCommand {
     public void committed() {
         int messages = offsets.values().stream().mapToInt(List::size).sum();
         Traffic traffic = origin.context.traffic();
-        traffic.read(wanted().topic(), wanted().group(), messages, takenBytes);
-        traffic.zones().read(origin.channel, origin.request, wanted().topic(), messages);
+        traffic.read(parameters().topic(), parameters().group(), messages, takenBytes);
+        traffic.zones().read(origin.channel, origin.request, parameters().topic(), messages);
         retried.forEach(each -> write(rewritten(each)));
         RemotingCommand response = response(ResponseCode.SUCCESS, popTimeMs(), remaining());
         List<PopResponseHeader.Offsets> queues = new ArrayList<>();
@@ -209,7 +209,7 @@ final class PendingPop extends PopCommand {
     }
 
     @Override
-    protected void nothing(boolean isFull) {
+    protected void completeEmpty(boolean isFull) {
         origin.context.traffic().missed();
         int code = isFull ? ResponseCode.POLLING_FULL : ResponseCode.POLLING_TIMEOUT;
         origin.channel.respond(response(code, 0, 0));
@@ -227,13 +227,13 @@ final class PendingPop extends PopCommand {
                 PopResponseHeader.write(
                         origin.request.response(code),
                         timeMs,
-                        wanted().invisibleMs(),
+                        parameters().invisibleMs(),
                         reviveQueue()),
                 rest);
     }
 
     private int reviveQueue() {
-        return wanted().isOrdered() ? PopCheck.ORDERED_QUEUE : 0;
+        return parameters().isOrdered() ? PopCheck.ORDERED_QUEUE : 0;
     }
 
     /** Returns a retried message rewritten with the requested topic's name and its POP receipt. */
@@ -241,7 +241,7 @@ final class PendingPop extends PopCommand {
         PopCheck check =
                 new PopCheck(
                         popTimeMs(),
-                        wanted().invisibleMs(),
+                        parameters().invisibleMs(),
                         reviveQueue(),
                         each.queue.retryMark,
                         origin.context.group(),
@@ -254,7 +254,7 @@ final class PendingPop extends PopCommand {
                         .put(PropertyName.POP_CK, receipt);
         MessageWriter writer = new MessageWriter().copy(each.message);
         if (properties.length() <= PropertyLimit.BYTES_MAX) {
-            writer.topic(wanted().topic());
+            writer.topic(parameters().topic());
         } else {
             // The receipt does not fit. Keep the retry topic's name, from which clients derive it.
             properties.remove(PropertyName.POP_CK);

@@ -80,8 +80,8 @@ public final class PopProcessor {
                     ResponseCode.INVALID_PARAMETER,
                     "attemptId has more than " + ATTEMPT_ID_BYTES_MAX + " bytes");
         }
-        PopCommand.Wanted wanted =
-                new PopCommand.Wanted(
+        PopCommand.Parameters wanted =
+                new PopCommand.Parameters(
                         header.consumerGroup(),
                         header.topic(),
                         Names.popRetryTopic(header.consumerGroup(), header.topic()),
@@ -124,8 +124,8 @@ public final class PopProcessor {
         if (queueId != PopCommand.ANY_QUEUE) {
             context.topicWithQueue(topic, queueId);
         }
-        PopCommand.Wanted wanted =
-                new PopCommand.Wanted(
+        PopCommand.Parameters wanted =
+                new PopCommand.Parameters(
                         group,
                         topic,
                         Names.popRetryTopic(group, topic),

@@ -271,7 +271,7 @@ public final class PullProcessor {
         String group = header.consumerGroup();
         if (context.engine().isMaster()
                 && sessions.mayCommit(channel, request, group, queue, header.commitOffset())) {
-            context.engine().noteOffset(group, queue, header.commitOffset());
+            context.engine().updateOffsetAsync(group, queue, header.commitOffset());
         }
     }
 

@@ -26,7 +26,7 @@ final class StandbyPops {
     }
 
     void add(PendingPop pop) {
-        long waitNs = TimeUnit.MILLISECONDS.toNanos(pop.wanted().waitMs());
+        long waitNs = TimeUnit.MILLISECONDS.toNanos(pop.parameters().waitMs());
         boolean isHeld = false;
         synchronized (this) {
             if (waitNs > 0 && all.size() < POPS_MAX) {
@@ -34,7 +34,7 @@ final class StandbyPops {
             }
         }
         if (!isHeld) {
-            pop.nothing(waitNs > 0);
+            pop.completeEmpty(waitNs > 0);
         }
     }
 
@@ -57,6 +57,6 @@ final class StandbyPops {
         synchronized (this) {
             all.removeIf(each -> condition.test(each) && completed.add(each));
         }
-        completed.forEach(each -> each.pop.nothing(false));
+        completed.forEach(each -> each.pop.completeEmpty(false));
     }
 }

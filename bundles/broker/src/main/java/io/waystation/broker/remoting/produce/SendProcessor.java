@@ -73,7 +73,7 @@ public final class SendProcessor {
             PendingSend pending = accept(channel, request, header);
             // Skip deduplication at a fenced site, because its log holds messages that the failover
             // has discarded.
-            if (context.engine().site().fence().readObstacle() == null
+            if (context.engine().site().fence().readRefusal() == null
                     && deduplicator.respondIfDuplicate(
                             channel, request, header, pending::respondRefused)) {
                 return;

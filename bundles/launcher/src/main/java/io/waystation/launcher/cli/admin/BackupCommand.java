@@ -196,7 +196,7 @@ public final class BackupCommand extends CommandGroup {
             passphrase.verify(folder);
             Table table = BackupTable.empty();
             for (Backup backup : backups) {
-                BackupTable.add(table, backup, StoredBackups.verify(backup), backup.folder());
+                BackupTable.add(table, backup, StoredBackups.verify(backup), backup.directory());
             }
             System.out.print(json ? table.json() : table.text());
             StoredBackups.warnings(folder).forEach(text -> System.err.println("Warning: " + text));

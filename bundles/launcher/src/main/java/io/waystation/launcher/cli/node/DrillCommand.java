@@ -121,20 +121,20 @@ public final class DrillCommand extends LocalClusterCommand.BaseCommand {
 
     @Override
     LocalCluster open() {
-        if (keep && (usesNamespaces || selectedFaults().stream().anyMatch(Fault::isOfNetwork))) {
+        if (keep && (usesNamespaces || selectedFaults().stream().anyMatch(Fault::isNetworkFault))) {
             throw new IllegalArgumentException(
                     "--keep cannot be combined with --apart or network faults");
         }
         if (hasSites()
                 && (keep
                         || usesNamespaces
-                        || !selectedFaults().stream().allMatch(Fault::isOfSites))) {
+                        || !selectedFaults().stream().allMatch(Fault::isSiteFault))) {
             throw new IllegalArgumentException(
                     "Site faults cannot be combined with other faults, --keep or --apart");
         }
         Path program = Installation.find().script();
         return usesNamespaces
-                ? LocalCluster.createApart(directory(), plan(), program, progress())
+                ? LocalCluster.createInNamespaces(directory(), plan(), program, progress())
                 : LocalCluster.create(directory(), plan(), program, progress());
     }
 
@@ -143,7 +143,7 @@ public final class DrillCommand extends LocalClusterCommand.BaseCommand {
     }
 
     private boolean hasSites() {
-        return selectedFaults().stream().anyMatch(Fault::isOfSites);
+        return selectedFaults().stream().anyMatch(Fault::isSiteFault);
     }
 
     private Map<String, String> nodeSettings() {

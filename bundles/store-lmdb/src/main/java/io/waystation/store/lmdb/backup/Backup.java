@@ -6,7 +6,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
  * without a running node. Thread-safe.
  */
 public final class Backup {
-    private final Path folder;
+    private final Path directory;
     private final Manifest manifest;
 
     private Backup(Path directory) {
-        this.folder = directory;
+        this.directory = directory;
         this.manifest = ManifestFile.read(directory);
     }
 
@@ -47,7 +47,7 @@ public final class Backup {
         }
         // Earlier releases wrote no manifest for the backup set.
         List<Backup> backups = new ArrayList<>();
-        for (Path each : Folders.list(directory)) {
+        for (Path each : Directories.list(directory)) {
             if (Files.isDirectory(each)) {
                 Check.input(
                         Files.notExists(each.resolve(BackupSet.MEMBER_MARK)),
@@ -63,8 +63,8 @@ public final class Backup {
         return backups;
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     public BackupOrigin origin() {
@@ -103,7 +103,7 @@ public final class Backup {
         IntConsumer counter = count -> progress.copied(read[0] += count, bytes());
         try {
             for (BackupFile file : manifest.files()) {
-                Path path = path(file, folder);
+                Path path = path(file, directory);
                 if (!Files.isRegularFile(path)) {
                     problems.add(path + " is missing");
                 } else if (Files.size(path) != file.bytes()
@@ -113,9 +113,9 @@ public final class Backup {
             }
             Set<Path> known =
                     manifest.files().stream()
-                            .map(file -> path(file, folder))
+                            .map(file -> path(file, directory))
                             .collect(Collectors.toSet());
-            for (Path path : BackupWriter.files(folder)) {
+            for (Path path : BackupWriter.files(directory)) {
                 if (!known.contains(path) && !path.endsWith(Manifest.FILE_NAME)) {
                     problems.add(path + " does not belong to the backup");
                 }
@@ -126,9 +126,9 @@ public final class Backup {
         if (!problems.isEmpty()) {
             throw new WaystationException(
                     Category.ERROR,
-                    "The backup in " + folder + " is damaged:\n" + String.join("\n", problems));
+                    "The backup in " + directory + " is damaged:\n" + String.join("\n", problems));
         }
-        return new SnapshotReader(folder).countMessages() + LogTail.countMessages(folder);
+        return new SnapshotReader(directory).countMessages() + LogTail.countMessages(directory);
     }
 
     /**
@@ -153,18 +153,18 @@ public final class Backup {
         Path staging = store.resolveSibling(store.getFileName() + ".restoring");
         Path old = replaced(store);
         try {
-            Folders.delete(staging);
+            Directories.delete(staging);
             content.writeTo(staging);
-            if (replaces || Folders.list(store).isEmpty()) {
-                Folders.delete(old);
+            if (replaces || Directories.list(store).isEmpty()) {
+                Directories.delete(old);
                 if (Files.exists(store)) {
                     DurableFiles.move(store, old);
                 }
             }
             DurableFiles.move(staging, store);
-            Folders.delete(old);
+            Directories.delete(old);
         } catch (IOException e) {
-            Folders.delete(staging);
+            Directories.delete(staging);
             throw new WaystationException(
                     Category.ERROR, "The backup cannot be restored to " + store + ": " + e, e);
         }
@@ -199,12 +199,12 @@ public final class Backup {
                 continue;
             }
             Path target = path(file, staging);
-            Folders.make(Folders.parent(target));
-            String sha256 = HashedCopy.copy(path(file, folder), target, count -> {});
+            Directories.create(Directories.parent(target));
+            String sha256 = HashedCopy.copy(path(file, directory), target, count -> {});
             if (!sha256.equals(file.sha256())) {
-                throw new IOException(path(file, folder) + " is corrupt");
+                throw new IOException(path(file, directory) + " is corrupt");
             }
-            Folders.fsync(Folders.parent(target));
+            Directories.fsync(Directories.parent(target));
         }
     }
 

@@ -7,7 +7,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +82,7 @@ public final class BackupSet {
         groups.forEach(group -> lines.add(GROUP + " " + group.value()));
         try {
             // Nodes that run as different users can share the parent.
-            Files.createDirectories(Folders.parent(directory));
+            Files.createDirectories(Directories.parent(directory));
             OwnerOnly.createDirectories(directory);
         } catch (IOException e) {
             throw failed("create", directory, e);
@@ -103,7 +103,7 @@ public final class BackupSet {
         if (values(GROUP).stream().anyMatch(this::hasGroup)) {
             return;
         }
-        values(GROUP).forEach(group -> Folders.delete(directory.resolve(group)));
+        values(GROUP).forEach(group -> Directories.delete(directory.resolve(group)));
         try {
             DurableFiles.delete(directory.resolve(FILE_NAME));
         } catch (IOException e) {
@@ -125,7 +125,7 @@ public final class BackupSet {
                 directory);
         values(GROUP).forEach(group -> checkFile(manifestOf(group), ""));
         List<Path> groups = values(GROUP).stream().map(directory::resolve).sorted().toList();
-        for (Path each : Folders.list(directory)) {
+        for (Path each : Directories.list(directory)) {
             Check.input(
                     groups.contains(each) || !ManifestFile.isIn(each),
                     "%s does not belong to the backup in %s. To restore groups of several backups,"

@@ -8,7 +8,7 @@ import io.waystation.spi.store.BackupProgress;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.spi.store.StoreScrub;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +54,7 @@ public final class BackupWriter {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new WaystationException(Category.ERROR, directory + " is not a directory");
         }
-        if (!Folders.list(directory).isEmpty()) {
+        if (!Directories.list(directory).isEmpty()) {
             throw new WaystationException(
                     Category.ERROR,
                     directory
@@ -106,7 +106,7 @@ public final class BackupWriter {
             return new BackupSummary(
                     manifest.position(), manifest.files().size(), manifest.bytes());
         } catch (IOException | WaystationException failed) {
-            Folders.list(directory).forEach(Folders::delete);
+            Directories.list(directory).forEach(Directories::delete);
             throw new WaystationException(
                     Category.ERROR,
                     "The backup in " + directory + " failed: " + failed.getMessage(),
@@ -125,7 +125,7 @@ public final class BackupWriter {
         Map<Path, String> linked = new HashMap<>();
         for (Path source : sources) {
             Path target = directory.resolve(name(source));
-            OwnerOnly.createDirectories(Folders.parent(target));
+            OwnerOnly.createDirectories(Directories.parent(target));
             base.link(name(source), source, target).ifPresent(sha256 -> linked.put(source, sha256));
             bytesTotal += linked.containsKey(source) ? 0 : Files.size(source);
         }
@@ -144,7 +144,7 @@ public final class BackupWriter {
                 Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
             }
             files.add(new BackupFile(name(source), Files.size(target), sha256));
-            Folders.fsync(Folders.parent(target));
+            Directories.fsync(Directories.parent(target));
         }
         return files;
     }

@@ -29,7 +29,7 @@ public final class LmdbBackupArchive implements BackupArchive, BackupSets {
                 .map(
                         backup ->
                                 new StoredBackup(
-                                        backup.folder(),
+                                        backup.directory(),
                                         backup.origin(),
                                         new BackupSummary(
                                                 backup.position(), backup.files(), backup.bytes())))

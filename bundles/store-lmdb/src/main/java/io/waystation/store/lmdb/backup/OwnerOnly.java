@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.backup;
 
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +22,6 @@ final class OwnerOnly {
     /** Durably creates a directory and its missing parents. Existing ones keep their mode. */
     static void createDirectories(Path directory) throws IOException {
         Files.createDirectories(directory, DIRECTORY);
-        Folders.make(directory);
+        Directories.create(directory);
     }
 }

@@ -7,7 +7,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.store.RestoreLog;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.StoredEnd;
 
 import org.jspecify.annotations.Nullable;
@@ -34,12 +34,12 @@ public final class RestorePoint {
 
         static End of(Backup backup) {
             End[] end = {ofSnapshot(backup)};
-            LogTail.visit(backup.folder(), frame -> end[0] = end[0].after(frame));
+            LogTail.visit(backup.directory(), frame -> end[0] = end[0].after(frame));
             return end[0];
         }
 
         static End ofSnapshot(Backup backup) {
-            SnapshotReader copy = new SnapshotReader(backup.folder());
+            SnapshotReader copy = new SnapshotReader(backup.directory());
             StoredEnd end = copy.end();
             return new End(
                     end.index(),
@@ -82,7 +82,7 @@ public final class RestorePoint {
         Check.input(
                 !time.isAfter(covered),
                 "The backup in %s ends at %s, before %s",
-                backup.folder(),
+                backup.directory(),
                 covered,
                 time);
         if (!isAfter(last, time)) {
@@ -111,10 +111,10 @@ public final class RestorePoint {
     /** Visits the frames of the snapshot and then of the tail, until the visitor returns false. */
     private static void visit(Backup backup, long fromIndex, Predicate<LogFrame> visitor) {
         boolean[] continues = {true};
-        new SnapshotReader(backup.folder())
+        new SnapshotReader(backup.directory())
                 .visit(fromIndex, frame -> continues[0] = visitor.test(frame));
         LogTail.visit(
-                backup.folder(),
+                backup.directory(),
                 frame -> {
                     if (continues[0] && frame.index() >= fromIndex) {
                         continues[0] = visitor.test(frame);
@@ -127,13 +127,13 @@ public final class RestorePoint {
     }
 
     private static End start(Instant time, Backup backup, @Nullable Backup base) {
-        SnapshotReader log = new SnapshotReader(backup.folder());
+        SnapshotReader log = new SnapshotReader(backup.directory());
         if (base == null) {
             Check.input(
                     log.frame(1).isPresent(),
                     "Retention has deleted the start of the log in %s. Name a backup from before %s"
                             + " with --base",
-                    backup.folder(),
+                    backup.directory(),
                     time);
             return End.EMPTY;
         }
@@ -141,16 +141,16 @@ public final class RestorePoint {
         Check.input(
                 !isAfter(start, time),
                 "The base %s has data from after %s. Use an earlier one",
-                base.folder(),
+                base.directory(),
                 time);
         Optional<LogFrame> common = log.frame(start.index);
         Check.input(
                 common.isPresent()
-                        && common.equals(new SnapshotReader(base.folder()).frame(start.index)),
+                        && common.equals(new SnapshotReader(base.directory()).frame(start.index)),
                 "The backup in %s does not continue %s: retention has deleted the log between them,"
                         + " or they have different histories",
-                backup.folder(),
-                base.folder());
+                backup.directory(),
+                base.directory());
         return start;
     }
 
@@ -176,7 +176,7 @@ public final class RestorePoint {
                 store,
                 replaces,
                 directory -> {
-                    Folders.make(directory);
+                    Directories.create(directory);
                     if (snapshot != null) {
                         snapshot.copyTo(directory);
                     }

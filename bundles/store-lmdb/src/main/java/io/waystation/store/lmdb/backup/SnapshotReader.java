@@ -3,7 +3,7 @@ package io.waystation.store.lmdb.backup;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.ReadOnlySegment;
 import io.waystation.store.lmdb.segment.StoredEnd;
 import io.waystation.store.lmdb.state.StateEnvironment;
@@ -36,7 +36,7 @@ final class SnapshotReader {
 
     StoredEnd end() {
         // Open only the last segment, because opening a segment checks all its pages.
-        List<Path> segments = Folders.list(directory.resolve("segments"));
+        List<Path> segments = Directories.list(directory.resolve("segments"));
         return segments.isEmpty() ? state().end() : ReadOnlySegment.of(segments.getLast()).end();
     }
 
@@ -107,7 +107,7 @@ final class SnapshotReader {
 
     private List<ReadOnlySegment> segments() {
         List<ReadOnlySegment> segments = new ArrayList<>();
-        for (Path segment : Folders.list(directory.resolve("segments"))) {
+        for (Path segment : Directories.list(directory.resolve("segments"))) {
             try {
                 segments.add(ReadOnlySegment.of(segment));
             } catch (LmdbException e) {

@@ -44,7 +44,7 @@ public final class PageGuard {
     }
 
     Path directory() {
-        return Folders.parent(path);
+        return Directories.parent(path);
     }
 
     /** Records that the file is damaged, and returns the error. */

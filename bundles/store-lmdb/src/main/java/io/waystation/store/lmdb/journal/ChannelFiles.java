@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.journal;
 
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -16,7 +16,7 @@ public final class ChannelFiles implements JournalFiles {
 
     @Override
     public void createDirectory(Path directory) {
-        Folders.make(directory);
+        Directories.create(directory);
     }
 
     @Override

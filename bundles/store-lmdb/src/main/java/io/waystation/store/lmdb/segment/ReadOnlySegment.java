@@ -6,7 +6,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
 
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class ReadOnlySegment {
     private static Segment open(Path directory) {
         long base = Segments.basePosition(directory);
         return new Segment(
-                Folders.parent(directory),
+                Directories.parent(directory),
                 new SegmentRow(base, 0, 0),
                 MAP_BYTES,
                 StoreHealth.ofCopy());

@@ -4,8 +4,8 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.spi.store.StoreScrub;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.Environment;
-import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.env.PageGuard;
 import io.waystation.store.lmdb.env.ReadView;
 import io.waystation.store.lmdb.env.StoreHealth;
@@ -231,7 +231,7 @@ public final class Segment {
         try {
             checksums.save();
             Files.write(directory.resolve(SEALED_FILE), new byte[0]);
-            Folders.fsync(directory);
+            Directories.fsync(directory);
         } catch (IOException failed) {
             throw new WaystationException(
                     Category.RETRY, "Cannot mark segment " + this + " as sealed", failed);
@@ -296,9 +296,9 @@ public final class Segment {
             Files.write(target.resolve(SEALED_FILE), new byte[0]);
         } else if (current != null) {
             current.copyTo(target);
-            Folders.fsync(file);
+            Directories.fsync(file);
         }
-        Folders.fsync(target);
+        Directories.fsync(target);
     }
 
     /** Allocates a staging buffer for {@link ChunkWriter}. */

@@ -3,7 +3,7 @@ package io.waystation.store.lmdb.segment;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.store.lmdb.env.Folders;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.env.WriteTxn;
 
@@ -78,7 +78,7 @@ public final class Segments {
         this.directory = directory;
         this.segmentBytes = segmentBytes;
         this.end = start;
-        Folders.make(directory);
+        Directories.create(directory);
         List<Segment> found = new ArrayList<>();
         for (SegmentRow row : rows) {
             found.add(segment(row));
@@ -149,17 +149,17 @@ public final class Segments {
      */
     private void adoptUnlisted(List<Segment> found) {
         long lastListedBase = found.isEmpty() ? -1 : found.getLast().basePosition();
-        for (Path path : Folders.list(directory)) {
+        for (Path path : Directories.list(directory)) {
             long base = basePosition(path);
             if (base <= lastListedBase) {
                 continue;
             }
             SegmentMeta meta = tryOpen(segment(new SegmentRow(base, 0, 0), StoreHealth.ofCopy()));
-            if (meta == null && basePosition(Folders.list(directory).getLast()) > base) {
+            if (meta == null && basePosition(Directories.list(directory).getLast()) > base) {
                 throw health.damaged("Segment " + path + " is empty, but later segments exist");
             } else if (meta == null) {
                 log.info("Removing {}: it was being created when the node stopped", path);
-                Folders.delete(path);
+                Directories.delete(path);
             } else {
                 Segment adopted =
                         segment(
@@ -194,9 +194,9 @@ public final class Segments {
      * deleting it.
      */
     private void deleteUnlisted(List<Segment> found) {
-        for (Path path : Folders.list(directory)) {
+        for (Path path : Directories.list(directory)) {
             if (found.stream().noneMatch(segment -> segment.directory().equals(path))) {
-                Folders.delete(path);
+                Directories.delete(path);
             }
         }
     }
@@ -309,8 +309,8 @@ public final class Segments {
      * power failure could remove.
      */
     private void fsyncDirectories(Segment segment) {
-        Folders.fsync(segment.directory());
-        Folders.fsync(directory);
+        Directories.fsync(segment.directory());
+        Directories.fsync(directory);
     }
 
     /** Reopens the active segment after an LMDB error has made it unwritable. */
@@ -405,8 +405,8 @@ public final class Segments {
     public void delete(Segment segment) {
         segment.close();
         undeleted.remove(segment);
-        Folders.delete(segment.directory());
-        Folders.fsync(directory);
+        Directories.delete(segment.directory());
+        Directories.fsync(directory);
     }
 
     /** Deletes all segments. The log continues from the given end. */
@@ -432,7 +432,7 @@ public final class Segments {
         for (Segment segment : undeleted) {
             segment.copyTo(target);
         }
-        Folders.fsync(target);
+        Directories.fsync(target);
     }
 
     /**

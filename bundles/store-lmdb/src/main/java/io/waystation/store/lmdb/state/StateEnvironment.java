@@ -5,8 +5,8 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.CheckedValue;
+import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.Environment;
-import io.waystation.store.lmdb.env.Folders;
 import io.waystation.store.lmdb.env.PageGuard;
 import io.waystation.store.lmdb.env.ReadView;
 import io.waystation.store.lmdb.env.StoreHealth;
@@ -119,7 +119,7 @@ public final class StateEnvironment {
      */
     private static void create(Path directory, long mapBytes) {
         Path temporary = directory.resolveSibling(directory.getFileName() + NEW_SUFFIX);
-        Folders.delete(temporary);
+        Directories.delete(temporary);
         Environment environment =
                 Environment.openForWriting(
                         new PageGuard(temporary, StoreHealth.ofCopy(), true), mapBytes);
@@ -129,7 +129,7 @@ public final class StateEnvironment {
         } finally {
             environment.retire();
         }
-        Folders.fsync(temporary);
+        Directories.fsync(temporary);
         try {
             DurableFiles.move(temporary, directory);
         } catch (IOException failed) {
@@ -296,8 +296,8 @@ public final class StateEnvironment {
     public void copyTo(Path target) throws IOException {
         Files.createDirectory(target);
         environment.copyTo(target);
-        Folders.fsync(target.resolve(Environment.DATA_FILE));
-        Folders.fsync(target);
+        Directories.fsync(target.resolve(Environment.DATA_FILE));
+        Directories.fsync(target);
     }
 
     public long bytesOnDisk() {

@@ -95,7 +95,7 @@ public final class StraceLog {
      * Returns the reason why {@code strace} cannot be used on this machine, or an empty string if
      * it can.
      */
-    public static String whyNot() throws InterruptedException {
+    public static String unavailableReason() throws InterruptedException {
         String problem = probe();
         if (!problem.isEmpty() && Boolean.parseBoolean(System.getenv("CI"))) {
             throw new AssertionError("CI must run the power-cut tests: " + problem);

@@ -12,7 +12,7 @@ import java.util.Set;
  *     -1 if none remains
  * @param causes the rules that caused the deletion; not empty
  */
-public record Trimmed(long bytes, long keptFromMs, Set<Cause> causes) {
+public record TrimSummary(long bytes, long keptFromMs, Set<Cause> causes) {
 
     /** The cause of a trim. Its string form names the responsible setting, or the operator. */
     public enum Cause {
@@ -33,7 +33,7 @@ public record Trimmed(long bytes, long keptFromMs, Set<Cause> causes) {
         }
     }
 
-    public Trimmed {
+    public TrimSummary {
         causes = Collections.unmodifiableSet(EnumSet.copyOf(causes));
     }
 }

@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 /**
  * Directory operations for crash-safe storage. I/O errors are thrown as {@code FATAL} exceptions.
  */
-public final class Folders {
+public final class Directories {
 
-    private Folders() {}
+    private Directories() {}
 
     /**
      * Creates a directory and its missing parents, and fsyncs all writable ancestors. The directory
      * is therefore durable even if another process has just created it.
      */
-    public static void make(Path directory) {
+    public static void create(Path directory) {
         try {
             Files.createDirectories(directory);
         } catch (IOException failed) {

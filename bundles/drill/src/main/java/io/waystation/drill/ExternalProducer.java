@@ -5,7 +5,7 @@ package io.waystation.drill;
  * from one thread and applies its own retry policy.
  */
 @FunctionalInterface
-public interface OtherProducer {
+public interface ExternalProducer {
 
     /**
      * Sends a message and waits for the acknowledgement.
@@ -13,5 +13,5 @@ public interface OtherProducer {
      * @return the message's location according to the acknowledgement
      * @throws RuntimeException if the message is not acknowledged; it may still have been stored
      */
-    Place send(String topic, String body);
+    MessageLocation send(String topic, String body);
 }

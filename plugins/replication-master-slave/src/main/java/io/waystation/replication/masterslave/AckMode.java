@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The condition under which a master acknowledges a record to its producer. */
-enum Promise {
+enum AckMode {
     /** Acknowledges a record when it is durable on every in-sync replica. */
     ALL_IN_SYNC("sync"),
     /** Acknowledges a record when it is durable on the master and the master's lease is valid. */
@@ -15,7 +15,7 @@ enum Promise {
 
     private final String strategy;
 
-    Promise(String strategy) {
+    AckMode(String strategy) {
         this.strategy = strategy;
     }
 
@@ -28,12 +28,12 @@ enum Promise {
      * Returns the mode of the strategy that a decision names, or this mode if it names neither
      * {@code sync} nor {@code async}.
      */
-    Promise overriddenBy(GroupDecision decision) {
+    AckMode overriddenBy(GroupDecision decision) {
         return of(decision.options().getOrDefault(GroupOptions.STRATEGY, strategy)).orElse(this);
     }
 
     /** Returns the mode of a strategy, or empty if it is neither {@code sync} nor {@code async}. */
-    static Optional<Promise> of(String strategy) {
+    static Optional<AckMode> of(String strategy) {
         return Stream.of(values()).filter(each -> each.strategy.equals(strategy)).findFirst();
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * requests their binding agreement to an election. Once a majority has agreed, it elects a master.
  * Immutable.
  */
-public final class ElectionWatch {
+public final class ElectionPlanner {
     private final int majority;
 
     /** The leader's next action for a group. */
@@ -25,7 +25,7 @@ public final class ElectionWatch {
     public record Wait() implements Step {}
 
     /** The leader should request the voters' agreement to an election at this group version. */
-    public record AskToAgree(long version) implements Step {}
+    public record RequestAgreement(long version) implements Step {}
 
     /** The leader should propose this command. */
     public record Submit(GroupCommand command) implements Step {}
@@ -43,10 +43,10 @@ public final class ElectionWatch {
      * @param agreed the voters that have agreed to an election
      * @param ends the log ends of the reachable replicas, in their registered incarnations
      */
-    public record Heard(Set<NodeId> expired, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {}
+    public record Observation(Set<NodeId> expired, Set<NodeId> agreed, Map<NodeId, LogEnd> ends) {}
 
     /** Creates a planner for the given number of voters. */
-    public ElectionWatch(int voters) {
+    public ElectionPlanner(int voters) {
         this.majority = VoterSet.majority(voters);
     }
 
@@ -54,7 +54,7 @@ public final class ElectionWatch {
         return majority;
     }
 
-    public Step next(GroupRecord group, Heard observation) {
+    public Step next(GroupRecord group, Observation observation) {
         // A lease may exist even if the group has no master, because a delayed registration of an
         // earlier incarnation can displace the elected one. Agreement is therefore needed for every
         // election but the first.
@@ -65,11 +65,11 @@ public final class ElectionWatch {
                 return new Wait();
             }
             GroupCommand elect = elect(group, candidate, observation);
-            boolean isFallback = group.hasAll(candidate) && !group.isElectable(candidate);
+            boolean isFallback = group.hasAllCommitted(candidate) && !group.isElectable(candidate);
             return isFallback ? new SubmitLater(elect) : new Submit(elect);
         }
         if (observation.expired().size() >= majority) {
-            return new AskToAgree(group.version());
+            return new RequestAgreement(group.version());
         }
         // If a voter has agreed to an election but the master is back, a new group version is
         // needed so that the voter confirms the master's heartbeats again.
@@ -78,7 +78,8 @@ public final class ElectionWatch {
                 : new Submit(new GroupCommand.Reaffirm(group.group(), group.version()));
     }
 
-    private static GroupCommand elect(GroupRecord group, NodeId candidate, Heard observation) {
+    private static GroupCommand elect(
+            GroupRecord group, NodeId candidate, Observation observation) {
         return new GroupCommand.Elect(
                 group.group(),
                 group.version(),
@@ -100,7 +101,7 @@ public final class ElectionWatch {
         }
         boolean longestWins =
                 group.phase() != GroupRecord.Phase.SETTLED
-                        && group.isAllBack()
+                        && group.haveAllReturned()
                         && ends.keySet().containsAll(group.inSync());
         if (longestWins) {
             return longest(group, ends, group.inSync()::contains);

@@ -15,14 +15,14 @@ import java.util.Map;
  * a lost master can have exposed is below the limit, and the log continues above it after an
  * unclean election.
  */
-public final class Reaches {
+public final class PositionLimits {
     /**
      * The distance of the limit from the log end, in bytes: enough for half an hour without any
      * voter.
      */
     static final long HEADROOM = 64L << 30;
 
-    private Reaches() {}
+    private PositionLimits() {}
 
     /**
      * Returns the positions to reserve for a newly elected master.
@@ -48,10 +48,11 @@ public final class Reaches {
      *
      * @param ends the log ends of the reachable replicas
      */
-    public static @Nullable ExtendPositionLimit due(GroupRecord group, Map<NodeId, LogEnd> ends) {
+    public static @Nullable ExtendPositionLimit extensionDue(
+            GroupRecord group, Map<NodeId, LogEnd> ends) {
         NodeId master = group.master();
         LogEnd end = master == null ? null : ends.get(master);
-        long limit = group.reach().limit();
+        long limit = group.reservedPositions().limit();
         if (end != null && end.position() >= limit) {
             // The log has continued after the offset gap of a site failover.
             return new ExtendPositionLimit(group.group(), end.position() + HEADROOM);

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * file} each, up to a size limit. A tail without records is not stored. Writes are confined to the
  * group's executor; listing is thread-safe.
  */
-public final class QuarantineFolder implements Quarantine {
+public final class QuarantineDirectory implements Quarantine {
     /** The name of the quarantine directory within the replica's data directory. */
     public static final String NAME = "quarantine";
 
@@ -43,7 +43,7 @@ public final class QuarantineFolder implements Quarantine {
      */
     private static final long FULL_ALARM_MS = 60_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(QuarantineFolder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(QuarantineDirectory.class);
 
     private final Path directory;
     private final long bytesMax;
@@ -57,13 +57,13 @@ public final class QuarantineFolder implements Quarantine {
      * @param bytesMax the size limit for all files; the log is not truncated if its tail does not
      *     fit
      */
-    public QuarantineFolder(Path directory, long bytesMax) {
+    public QuarantineDirectory(Path directory, long bytesMax) {
         this.directory = directory;
         this.bytesMax = bytesMax;
     }
 
     /** Sets the alarms on which a full quarantine is reported. */
-    public QuarantineFolder reportingTo(ReplicaAlarms replicaAlarms) {
+    public QuarantineDirectory reportingTo(ReplicaAlarms replicaAlarms) {
         alarms = replicaAlarms;
         return this;
     }

@@ -12,7 +12,7 @@ import java.util.List;
  *     candidate's committed position
  * @param bytesMax an upper bound on the lost bytes; {@link Long#MAX_VALUE} if unknown
  */
-public record Loss(long bytesReported, long bytesMax) {
+public record LossEstimate(long bytesReported, long bytesMax) {
     /** The minimum number of log bytes that a message occupies. */
     private static final long MESSAGE_BYTES_MIN = 128;
 
@@ -23,7 +23,7 @@ public record Loss(long bytesReported, long bytesMax) {
      * @param lastReports the replica reports from a majority of the voters
      * @param committed the position up to which the candidate knows its log to be committed
      */
-    public static Loss of(
+    public static LossEstimate of(
             GroupRecord group,
             List<LastReplicaReport> lastReports,
             ReplicaView candidate,
@@ -42,14 +42,14 @@ public record Loss(long bytesReported, long bytesMax) {
                 limit = Math.max(limit, report.limit());
             }
         }
-        limit = Math.min(limit, group.reach().limit());
+        limit = Math.min(limit, group.reservedPositions().limit());
         boolean isKnown = limit != Reach.ANY.limit();
-        return new Loss(
+        return new LossEstimate(
                 reported - common, isKnown ? Math.max(reported, limit) - common : Long.MAX_VALUE);
     }
 
     /** Returns the maximum number of messages in the bytes that were last reported. */
-    public long messagesHeard() {
+    public long messagesReported() {
         return bytesReported / MESSAGE_BYTES_MIN;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * has it, so the proof holds for a replica that was running and in sync in the previous term.
  * Confined to the group's executor.
  */
-final class Succession {
+final class LosslessElectionTracker {
     /**
      * The largest version difference between two observed decisions for which the proof holds. A
      * larger one could hide a change to {@code async} and back.
@@ -20,12 +20,12 @@ final class Succession {
     private static final long VERSION_STEP_MAX = 2;
 
     private final NodeId self;
-    private final Promise defaultAckMode;
+    private final AckMode defaultAckMode;
     private @Nullable GroupDecision last;
     private @Nullable Term lastAsyncTerm;
     private @Nullable Term losslessTerm;
 
-    Succession(NodeId self, Promise defaultAckMode) {
+    LosslessElectionTracker(NodeId self, AckMode defaultAckMode) {
         this.self = self;
         this.defaultAckMode = defaultAckMode;
     }
@@ -36,10 +36,10 @@ final class Succession {
      * @param isVerified whether this log has caught up with a master, and is therefore not an
      *     outdated copy
      */
-    void decided(GroupDecision next, boolean isVerified) {
+    void onDecision(GroupDecision next, boolean isVerified) {
         GroupDecision before = last;
         last = next;
-        if (defaultAckMode.overriddenBy(next) != Promise.ALL_IN_SYNC) {
+        if (defaultAckMode.overriddenBy(next) != AckMode.ALL_IN_SYNC) {
             lastAsyncTerm = next.term();
         } else if (before != null
                 && isVerified
