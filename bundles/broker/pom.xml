@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-broker</artifactId>
   <name>Waystation broker</name>
-  <description>Topics, queues, consumer groups and offsets: a deterministic state machine over a group's log, and what speaks to clients</description>
+  <description>Topics, queues, consumer groups and offsets: a deterministic state machine over a group's log, and the request processors for clients</description>
   <properties>
     <artemis-selector.version>2.56.0</artemis-selector.version>
     <guava.version>33.5.0-jre</guava.version>

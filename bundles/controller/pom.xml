@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-controller</artifactId>
   <name>Waystation controller</name>
-  <description>Decides who is master of a group: terms, in-sync sets, identities and leases, and the voters that agree on them</description>
+  <description>Elects the master of each group: terms, in-sync sets, replica identities and leases, replicated among the voters</description>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-drill</artifactId>
   <name>Waystation drill</name>
-  <description>A cluster on one machine, faults under load, and the checker of what became of the messages</description>
+  <description>A local cluster, fault injection under load, and a checker for lost, duplicated and reordered messages</description>
 
   <!-- A plain jar in the installed lib/: it starts nodes and is no part of one. -->
   <dependencies>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-lmdb-binding</artifactId>
   <name>Waystation LMDB binding</name>
-  <description>lmdbjava and what it stands on as one bundle, which stays when the store is replaced</description>
+  <description>lmdbjava and its dependencies as one bundle, which stays loaded when the store is replaced</description>
   <dependencies>
     <dependency>
       <groupId>org.lmdbjava</groupId>

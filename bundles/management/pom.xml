@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-management</artifactId>
   <name>Waystation management</name>
-  <description>What can be done to a cluster, and by whom: the one service behind console, command line and HTTP API</description>
+  <description>Cluster operations and their authorization: the service behind the console, the command line and the HTTP API</description>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-nameserver</artifactId>
   <name>Waystation name server</name>
-  <description>Answers where topics are: the route registry and the name-server end of the wire</description>
+  <description>The route registry and the name server's request processors</description>
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-spi</artifactId>
   <name>Waystation SPI</name>
-  <description>Model types and the plugin SPI: what a replication strategy and the appliance owe each other</description>
+  <description>Model types and the plugin SPI: the contracts between replication strategies and the appliance</description>
   <build>
     <plugins>
       <plugin>

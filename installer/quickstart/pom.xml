@@ -11,7 +11,7 @@
   </parent>
   <artifactId>waystation-quickstart</artifactId>
   <name>Waystation quick start</name>
-  <description>What installer/quickstart.sh sends and receives with: an unmodified RocketMQ client and the JMS API. Not part of the appliance</description>
+  <description>The clients of installer/quickstart.sh: an unmodified RocketMQ client and the JMS API. Not part of the appliance</description>
 
   <properties>
     <!-- The client's own, not the appliance's. -->

@@ -12,7 +12,7 @@
   <artifactId>sample-strategy</artifactId><!-- yours: the bundle's symbolic name, by which nodes know it -->
   <version>1.0.0</version><!-- yours: higher with each release -->
   <name>Sample replication strategy</name><!-- yours -->
-  <description>Replication strategy hold: a group of one that an operator can keep from writing</description>
+  <description>Sample replication strategy hold: a single replica whose writes an operator can pause</description>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
