@@ -1,6 +1,7 @@
 package io.waystation.controller;
 
 import io.waystation.controller.Revision.Change;
+import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.route.ClientZones;

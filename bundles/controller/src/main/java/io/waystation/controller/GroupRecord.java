@@ -164,7 +164,7 @@ public record GroupRecord(
     /**
      * Returns whether a replica may become master if only the reachable replicas compete with it.
      */
-    boolean isElectable(NodeId node, Set<NodeId> reachable) {
+    public boolean isElectable(NodeId node, Set<NodeId> reachable) {
         return hasAllCommitted(node)
                 && reachable.stream()
                         .noneMatch(
@@ -230,7 +230,7 @@ public record GroupRecord(
     }
 
     /** Returns a copy with a provisional in-sync set and the same version. */
-    GroupRecord withProvisionalInSync(
+    public GroupRecord withProvisionalInSync(
             Phase newPhase, Set<NodeId> newInSync, Set<NodeId> newLeftInDoubt) {
         Draft next = new Draft(version);
         next.phase = newPhase;
@@ -266,7 +266,7 @@ public record GroupRecord(
         return next.record();
     }
 
-    GroupRecord withVersion(long newVersion) {
+    public GroupRecord withVersion(long newVersion) {
         return new Draft(newVersion).record();
     }
 
@@ -289,7 +289,7 @@ public record GroupRecord(
      *
      * @param holders the replicas that have the whole log, any of which could continue alone
      */
-    GroupRecord withStrategyEpoch(Era newEpoch, Set<NodeId> holders) {
+    public GroupRecord withStrategyEpoch(Era newEpoch, Set<NodeId> holders) {
         Draft next = new Draft(version + 1);
         next.strategyEpoch = newEpoch;
         next.term = newEpoch.since();
@@ -312,7 +312,7 @@ public record GroupRecord(
     }
 
     /** Returns the next version with different reserved positions. */
-    GroupRecord withReservedPositions(Reach newReservation) {
+    public GroupRecord withReservedPositions(Reach newReservation) {
         Draft next = new Draft(version + 1);
         next.reservedPositions = newReservation;
         return next.record();

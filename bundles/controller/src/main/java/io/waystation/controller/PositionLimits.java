@@ -20,7 +20,7 @@ public final class PositionLimits {
      * The distance of the limit from the log end, in bytes: enough for half an hour without any
      * voter.
      */
-    static final long HEADROOM = 64L << 30;
+    public static final long HEADROOM = 64L << 30;
 
     private PositionLimits() {}
 

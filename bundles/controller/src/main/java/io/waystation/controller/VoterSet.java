@@ -22,7 +22,7 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
     public static final VoterSet NONE = new VoterSet(0, Map.of());
 
     /** The low bits of a version count ordinary changes; the high bits identify a recovery. */
-    static final int RECOVERY_SHIFT = 20;
+    public static final int RECOVERY_SHIFT = 20;
 
     public VoterSet {
         members = Collections.unmodifiableMap(new TreeMap<>(members));

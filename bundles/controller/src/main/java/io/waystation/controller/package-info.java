@@ -18,10 +18,12 @@
  *
  * <h2>Leases</h2>
  *
- * <p>A master's {@link MasterLease} runs from the send time of a heartbeat that a majority of the
- * voters has confirmed. With each confirmation, a voter promises to refuse elections for the lease
- * duration plus a margin for clock drift ({@link VoterPromises}, {@link LeaseTimes}). Promises are
- * not stored, so a restarted voter refuses elections for that long.
+ * <p>A master's {@link io.waystation.controller.lease.MasterLease MasterLease} runs from the send
+ * time of a heartbeat that a majority of the voters has confirmed. With each confirmation, a voter
+ * promises to refuse elections for the lease duration plus a margin for clock drift ({@link
+ * io.waystation.controller.lease.VoterPromises VoterPromises}, {@link
+ * io.waystation.controller.lease.LeaseTimes LeaseTimes}). Promises are not stored, so a restarted
+ * voter refuses elections for that long.
  *
  * <h2>Elections</h2>
  *
@@ -35,7 +37,8 @@
  *       the master returns first, {@link GroupCommand.Reaffirm} invalidates the agreements.
  * </ol>
  *
- * <p>{@link ElectionPlanner} chooses these steps, and {@link RecoveryWait} delays an election among
+ * <p>{@link io.waystation.controller.election.ElectionPlanner ElectionPlanner} chooses these steps,
+ * and {@link io.waystation.controller.election.RecoveryWait RecoveryWait} delays an election among
  * restarted replicas. The first election of a strategy epoch needs no agreement, because no lease
  * exists yet. Neither does a hand-over, because the master releases its lease first.
  *
@@ -58,10 +61,15 @@
  * <h2>Threads</h2>
  *
  * <p>This package starts no threads and performs no file or network I/O; callers supply the time.
- * States and commands are immutable. {@link MasterLease}, {@link VoterPromises}, {@link
- * RecoveryWait} and {@link AsyncAckLimit} are mutable and not thread-safe. The services {@link
- * MastershipAdmin}, {@link ConfigurationDocument}, {@link KeyValueStore} and {@link TopologyAdmin}
- * are thread-safe, and complete their stages on a controller thread that must not be blocked.
+ * States and commands are immutable.
+ *
+ * <h2>Packages</h2>
+ *
+ * <p>This package is the state machine. Its commands form one sealed type, so they share it. {@code
+ * lease}, {@code election} and {@code recovery} hold the rules around it, and {@code options}
+ * validates the configuration. {@code protocol} exchanges messages between replicas and voters,
+ * {@code node} connects all of this to threads, Raft and files, and {@code admin} has the services
+ * for other bundles.
  */
 @Export
 @Version("0.1.0")

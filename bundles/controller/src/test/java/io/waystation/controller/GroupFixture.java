@@ -19,22 +19,22 @@ import java.util.Set;
  * A controller state with one group of the replicas a, b and c, and methods that apply the commands
  * of its nodes and of the controller leader.
  */
-final class GroupFixture {
-    static final GroupName GROUP = new GroupName("g");
-    static final NodeId A = new NodeId("a");
-    static final NodeId B = new NodeId("b");
-    static final NodeId C = new NodeId("c");
+public final class GroupFixture {
+    public static final GroupName GROUP = new GroupName("g");
+    public static final NodeId A = new NodeId("a");
+    public static final NodeId B = new NodeId("b");
+    public static final NodeId C = new NodeId("c");
 
     private ControllerState state = ControllerState.EMPTY;
     private final Map<NodeId, LogEnd> ends = new HashMap<>();
     private long lastIncarnation;
 
-    GroupFixture() {
+    public GroupFixture() {
         assertEquals(Verdict.CONFIRMED, apply(new GroupCommand.Configure(GROUP, List.of(A, B, C))));
     }
 
     /** Returns a newly started group in which a is master and all three replicas are in sync. */
-    static GroupFixture running() {
+    public static GroupFixture running() {
         GroupFixture group = new GroupFixture();
         group.start(A);
         group.start(B);
@@ -44,15 +44,15 @@ final class GroupFixture {
         return group;
     }
 
-    ControllerState state() {
+    public ControllerState state() {
         return state;
     }
 
-    GroupRecord group() {
+    public GroupRecord group() {
         return Objects.requireNonNull(state.group(GROUP));
     }
 
-    Verdict apply(ControllerCommand command) {
+    public Verdict apply(ControllerCommand command) {
         ControllerState.Outcome outcome = state.apply(command);
         state = outcome.state();
         return outcome.verdict();
@@ -63,7 +63,7 @@ final class GroupFixture {
     }
 
     /** Registers a replica after a clean restart with the same data. */
-    Verdict start(NodeId node) {
+    public Verdict start(NodeId node) {
         return start(node, identity(node));
     }
 
@@ -89,24 +89,24 @@ final class GroupFixture {
         return start(node, new ReplicaIdentity(node + "-data", node + "-disk", boot, false, false));
     }
 
-    void end(NodeId node, Term term, long index) {
+    public void end(NodeId node, Term term, long index) {
         ends.put(node, new LogEnd(index, term, index * 100));
     }
 
-    Verdict alterInSync(NodeId master, Set<NodeId> inSync) {
+    public Verdict alterInSync(NodeId master, Set<NodeId> inSync) {
         return apply(
                 new GroupCommand.AlterInSync(
                         GROUP, master, group().term(), group().version(), inSync));
     }
 
     /** Drains a node. This must be the first revision of the configuration document. */
-    void drain(NodeId node) {
+    public void drain(NodeId node) {
         Map<String, String> values = Map.of(Configuration.drainedKey(node.value()), "true");
         assertEquals(
                 Verdict.CONFIRMED, apply(new ReplaceConfiguration(1, "author", 0, 0, 0, values)));
     }
 
-    Verdict elect(NodeId candidate) {
+    public Verdict elect(NodeId candidate) {
         return elect(candidate, false, Set.of(A, B, C));
     }
 

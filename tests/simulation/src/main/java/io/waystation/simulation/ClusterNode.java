@@ -1,10 +1,10 @@
 package io.waystation.simulation;
 
 import io.waystation.broker.group.PopExpired;
-import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.Registration;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.MastershipAdmin;
 import io.waystation.simulation.controller.LeaseRule;
 import io.waystation.simulation.controller.SimulatedController;
 import io.waystation.simulation.controller.SimulatedMastership;

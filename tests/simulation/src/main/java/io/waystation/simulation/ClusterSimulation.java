@@ -3,7 +3,7 @@ package io.waystation.simulation;
 import io.waystation.broker.group.Refusal;
 import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.LeaseTimes;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.controller.SimulatedController;
 import io.waystation.simulation.env.EventLoop;

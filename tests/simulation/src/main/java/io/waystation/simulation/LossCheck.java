@@ -1,7 +1,7 @@
 package io.waystation.simulation;
 
 import io.waystation.controller.GroupCommand.Elect;
-import io.waystation.controller.LossEstimate;
+import io.waystation.controller.admin.LossEstimate;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

@@ -1,12 +1,12 @@
 package io.waystation.simulation;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ConfigurationDocument;
-import io.waystation.controller.ConfigurationDocument.Outcome;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.ConfigurationDocument.Outcome;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.controller.SimulatedController;
 import io.waystation.spi.NodeId;

@@ -1,9 +1,9 @@
 package io.waystation.simulation;
 
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.LossEstimate;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.LossEstimate;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.simulation.env.EventLoop;
 
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.waystation.controller.node;
 
-import io.waystation.controller.ConfigurationDocument;
-import io.waystation.controller.KeyValueStore;
-import io.waystation.controller.LocalVoter;
-import io.waystation.controller.LocalVoterState;
-import io.waystation.controller.MastershipAdmin;
-import io.waystation.controller.TopologyAdmin;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.KeyValueStore;
+import io.waystation.controller.admin.LocalVoter;
+import io.waystation.controller.admin.LocalVoterState;
+import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.admin.TopologyAdmin;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftTimes;
 import io.waystation.spi.NodeId;

@@ -1,7 +1,7 @@
 package io.waystation.controller.node;
 
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.MasterLease.Moment;
+import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.controller.protocol.Message;
 import io.waystation.controller.protocol.MessageCodec;
 import io.waystation.controller.protocol.NodeMastership;

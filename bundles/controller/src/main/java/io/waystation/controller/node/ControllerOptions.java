@@ -1,7 +1,7 @@
 package io.waystation.controller.node;
 
-import io.waystation.controller.ConfigurationCatalogue;
-import io.waystation.controller.LeaseTimes;
+import io.waystation.controller.lease.LeaseTimes;
+import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;

@@ -1,6 +1,6 @@
 package io.waystation.controller.node;
 
-import io.waystation.controller.MastershipAdmin;
+import io.waystation.controller.admin.MastershipAdmin;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 

@@ -2,8 +2,8 @@ package io.waystation.controller.node;
 
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.RecoveryRules;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.controller.recovery.RecoveryRules;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

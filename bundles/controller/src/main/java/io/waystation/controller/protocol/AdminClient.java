@@ -1,13 +1,13 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.Election;
 import io.waystation.controller.GroupCommand.PermitUnclean;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.LastReplicaReport;
-import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.RecordElection;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.LastReplicaReport;
+import io.waystation.controller.admin.MastershipAdmin;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.StateRequest;

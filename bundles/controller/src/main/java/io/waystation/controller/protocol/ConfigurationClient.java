@@ -1,14 +1,14 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ConfigurationCatalogue;
-import io.waystation.controller.ConfigurationDocument;
-import io.waystation.controller.ConfigurationDocument.Outcome;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.GroupOptionRules;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
 import io.waystation.controller.Verdict;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.ConfigurationDocument.Outcome;
+import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.controller.options.GroupOptionRules;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;

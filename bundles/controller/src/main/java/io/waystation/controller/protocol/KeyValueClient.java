@@ -1,8 +1,8 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeKeyValues;
-import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.admin.KeyValueStore;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 

@@ -2,10 +2,10 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.LastReplicaReport;
 import io.waystation.controller.RecordElection;
-import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.admin.LastReplicaReport;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

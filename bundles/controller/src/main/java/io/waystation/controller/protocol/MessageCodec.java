@@ -1,9 +1,9 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.LastReplicaReport;
 import io.waystation.controller.RecordElection;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.LastReplicaReport;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;

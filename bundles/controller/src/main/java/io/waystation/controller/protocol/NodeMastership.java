@@ -1,14 +1,14 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.Election;
-import io.waystation.controller.KeyValueStore;
-import io.waystation.controller.LeaseTimes;
-import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.RecordElection;
-import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.KeyValueStore;
+import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.admin.TopologyAdmin;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
 import io.waystation.controller.protocol.Message.ElectionRecorded;

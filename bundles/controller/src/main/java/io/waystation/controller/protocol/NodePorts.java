@@ -1,6 +1,6 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.MasterLease.Moment;
+import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.spi.NodeId;
 
 /** The network and the clocks that {@link NodeMastership} uses. Thread-safe. */

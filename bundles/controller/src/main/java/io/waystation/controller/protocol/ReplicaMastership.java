@@ -1,6 +1,5 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.AsyncAckLimit;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.Election;
 import io.waystation.controller.Election.Cause;
@@ -10,7 +9,8 @@ import io.waystation.controller.GroupCommand.AlterInSync;
 import io.waystation.controller.GroupCommand.ChangeStrategy;
 import io.waystation.controller.GroupCommand.HandOver;
 import io.waystation.controller.GroupCommand.Reaffirm;
-import io.waystation.controller.MasterLease;
+import io.waystation.controller.lease.AsyncAckLimit;
+import io.waystation.controller.lease.MasterLease;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;

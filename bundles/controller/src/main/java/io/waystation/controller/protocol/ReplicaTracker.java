@@ -1,9 +1,9 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.LastReplicaReport;
-import io.waystation.controller.RecoveryWait;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.LastReplicaReport;
+import io.waystation.controller.admin.ReplicaView;
+import io.waystation.controller.election.RecoveryWait;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

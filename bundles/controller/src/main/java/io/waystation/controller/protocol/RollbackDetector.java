@@ -2,7 +2,7 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.spi.GroupName;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

@@ -2,9 +2,9 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeTopology;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.TopologyRules;
+import io.waystation.controller.admin.TopologyAdmin;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;

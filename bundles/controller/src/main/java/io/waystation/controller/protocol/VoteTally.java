@@ -1,6 +1,6 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.ElectionPlanner.Observation;
+import io.waystation.controller.election.ElectionPlanner.Observation;
 import io.waystation.controller.protocol.Message.GroupVote;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;

@@ -1,6 +1,6 @@
 package io.waystation.controller.protocol;
 
-import io.waystation.controller.LeaseTimes;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.raft.RaftTimes;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param voters the initial voters; once the controller exists, its state determines the voters
  * @param groups the groups to create, each with its initial members, preferred master first
- * @param recoveryWaitNs see {@link io.waystation.controller.RecoveryWait}
+ * @param recoveryWaitNs see {@link io.waystation.controller.election.RecoveryWait}
  */
 public record VoterOptions(
         List<NodeId> voters,

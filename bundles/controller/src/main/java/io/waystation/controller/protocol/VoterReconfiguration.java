@@ -1,8 +1,8 @@
 package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeVoters;
-import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.MembershipResponse;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;

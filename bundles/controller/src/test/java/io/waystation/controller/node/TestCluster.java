@@ -1,15 +1,15 @@
 package io.waystation.controller.node;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ConfigurationDocument;
-import io.waystation.controller.ConfigurationDocument.Outcome;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.KeyValueStore;
-import io.waystation.controller.LeaseTimes;
-import io.waystation.controller.MastershipAdmin;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.ConfigurationDocument.Outcome;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.KeyValueStore;
+import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.raft.RaftTimes;
 import io.waystation.raft.engine.SofaRaftGroups;

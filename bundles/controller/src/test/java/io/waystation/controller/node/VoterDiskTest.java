@@ -2,7 +2,7 @@ package io.waystation.controller.node;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.controller.KeyValueStore;
+import io.waystation.controller.admin.KeyValueStore;
 import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftStateMachine;

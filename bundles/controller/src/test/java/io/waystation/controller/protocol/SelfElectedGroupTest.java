@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ReplaceConfiguration;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
 import io.waystation.controller.protocol.Message.PlacementUpdate;

@@ -2,7 +2,7 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.LeaseTimes;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftMembers;
 import io.waystation.spi.GroupName;

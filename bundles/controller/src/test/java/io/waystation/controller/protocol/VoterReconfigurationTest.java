@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.ChangeVoters;
 import io.waystation.controller.ControllerCommand;
-import io.waystation.controller.LeaseTimes;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.MembershipResponse;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;

@@ -1,7 +1,7 @@
 package io.waystation.management.cluster;
 
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;

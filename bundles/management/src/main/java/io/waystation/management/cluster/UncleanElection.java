@@ -1,10 +1,10 @@
 package io.waystation.management.cluster;
 
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.GroupRecord.Phase;
-import io.waystation.controller.LossEstimate;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.LossEstimate;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.connect.BrokerGroup;

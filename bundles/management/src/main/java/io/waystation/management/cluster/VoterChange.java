@@ -1,6 +1,6 @@
 package io.waystation.management.cluster;
 
-import io.waystation.controller.ConfigurationCatalogue;
+import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 

@@ -1,7 +1,7 @@
 package io.waystation.management.cluster;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ControllerView;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;

@@ -1,13 +1,13 @@
 package io.waystation.management.config;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ConfigurationCatalogue;
-import io.waystation.controller.ConfigurationDocument.Outcome;
-import io.waystation.controller.ControllerView;
-import io.waystation.controller.GroupOptionRules;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.ReplicaView;
 import io.waystation.controller.Revision;
+import io.waystation.controller.admin.ConfigurationDocument.Outcome;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.ReplicaView;
+import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.controller.options.GroupOptionRules;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;

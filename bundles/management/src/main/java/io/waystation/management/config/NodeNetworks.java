@@ -1,7 +1,7 @@
 package io.waystation.management.config;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ConfigurationDocument;
+import io.waystation.controller.admin.ConfigurationDocument;
 import io.waystation.management.ManagementException;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.PeriodicRefresh;

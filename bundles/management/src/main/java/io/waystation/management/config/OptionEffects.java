@@ -1,9 +1,9 @@
 package io.waystation.management.config;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.ReplicaView;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;

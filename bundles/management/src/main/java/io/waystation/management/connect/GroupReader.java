@@ -2,8 +2,8 @@ package io.waystation.management.connect;
 
 import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ManagementException;
 import io.waystation.management.connect.BrokerGroup.Knowledge;
 import io.waystation.management.state.Controller;

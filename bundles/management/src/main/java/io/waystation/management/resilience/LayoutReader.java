@@ -2,9 +2,9 @@ package io.waystation.management.resilience;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.PortAllocator;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ManagementException;
 import io.waystation.management.alert.NodeAlarms;
 import io.waystation.management.cluster.Nodes;

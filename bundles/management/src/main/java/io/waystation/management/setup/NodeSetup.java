@@ -1,6 +1,6 @@
 package io.waystation.management.setup;
 
-import io.waystation.controller.ControllerView;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;

@@ -1,17 +1,17 @@
 package io.waystation.management.state;
 
-import io.waystation.controller.ConfigurationDocument;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.Election;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.KeyValueStore;
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.LocalVoter;
-import io.waystation.controller.LocalVoterState;
-import io.waystation.controller.MastershipAdmin;
-import io.waystation.controller.TopologyAdmin;
 import io.waystation.controller.TopologyChange;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.KeyValueStore;
+import io.waystation.controller.admin.LocalVoter;
+import io.waystation.controller.admin.LocalVoterState;
+import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.admin.TopologyAdmin;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.GroupName;

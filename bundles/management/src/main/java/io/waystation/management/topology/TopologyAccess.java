@@ -1,8 +1,8 @@
 package io.waystation.management.topology;
 
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.TopologyChange;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ActionContext;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;

@@ -1,7 +1,7 @@
 package io.waystation.management.transfer;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.ConfigurationDocument;
+import io.waystation.controller.admin.ConfigurationDocument;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.state.Controller;

@@ -2,8 +2,8 @@ package io.waystation.management.transfer;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ManagementException;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.DamageAlarms;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.ControllerView;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.GroupRecord.Phase;
-import io.waystation.controller.ReplicaView;
 import io.waystation.controller.VoterSet;
+import io.waystation.controller.admin.ControllerView;
+import io.waystation.controller.admin.ReplicaView;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

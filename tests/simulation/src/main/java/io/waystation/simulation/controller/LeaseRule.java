@@ -1,6 +1,6 @@
 package io.waystation.simulation.controller;
 
-import io.waystation.controller.MasterLease.Moment;
+import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

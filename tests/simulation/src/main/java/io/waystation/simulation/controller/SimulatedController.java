@@ -2,7 +2,7 @@ package io.waystation.simulation.controller;
 
 import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.LeaseTimes;
+import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.Message;
 import io.waystation.controller.protocol.MessageCodec;
 import io.waystation.controller.protocol.VoterOptions;

@@ -1,8 +1,8 @@
 package io.waystation.simulation.controller;
 
-import io.waystation.controller.ConfigurationDocument;
-import io.waystation.controller.MasterLease.Moment;
-import io.waystation.controller.MastershipAdmin;
+import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.controller.protocol.Message;
 import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.NodeMastership;

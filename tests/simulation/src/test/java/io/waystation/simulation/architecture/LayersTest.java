@@ -57,7 +57,12 @@ class LayersTest {
         "io.waystation.broker.group..",
         "io.waystation.broker.jms..",
         "io.waystation.controller",
+        "io.waystation.controller.admin..",
+        "io.waystation.controller.election..",
+        "io.waystation.controller.lease..",
+        "io.waystation.controller.options..",
         "io.waystation.controller.protocol..",
+        "io.waystation.controller.recovery..",
         "io.waystation.replication.."
     };
 

@@ -2,9 +2,9 @@ package io.waystation.simulation.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.controller.LeaseTimes;
-import io.waystation.controller.MasterLease.Moment;
 import io.waystation.controller.RecordElection;
+import io.waystation.controller.lease.LeaseTimes;
+import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.controller.protocol.Message;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.ElectionRecorded;

@@ -1,6 +1,6 @@
 package io.waystation.simulation.reference;
 
-import io.waystation.controller.ConfigurationCatalogue;
+import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.catalog.SettingsCatalog;

@@ -1,5 +1,8 @@
-package io.waystation.controller;
+package io.waystation.controller.election;
 
+import io.waystation.controller.GroupCommand;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.VoterSet;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
 

@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
 
 /**
  * Reports the status of this node's voter. The service exists on every cluster node. Thread-safe.

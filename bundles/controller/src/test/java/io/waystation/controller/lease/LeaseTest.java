@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.lease;
 
 import static io.waystation.controller.GroupFixture.A;
 import static io.waystation.controller.GroupFixture.B;
@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.controller.MasterLease.Moment;
+import io.waystation.controller.GroupCommand;
+import io.waystation.controller.GroupFixture;
+import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.spi.NodeId;
 
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,12 @@
-package io.waystation.controller;
+package io.waystation.controller.election;
 
-import io.waystation.controller.ElectionPlanner.Observation;
-import io.waystation.controller.ElectionPlanner.Step;
-import io.waystation.controller.ElectionPlanner.Submit;
-import io.waystation.controller.ElectionPlanner.SubmitLater;
-import io.waystation.controller.ElectionPlanner.Wait;
 import io.waystation.controller.GroupCommand.Elect;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.election.ElectionPlanner.Observation;
+import io.waystation.controller.election.ElectionPlanner.Step;
+import io.waystation.controller.election.ElectionPlanner.Submit;
+import io.waystation.controller.election.ElectionPlanner.SubmitLater;
+import io.waystation.controller.election.ElectionPlanner.Wait;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

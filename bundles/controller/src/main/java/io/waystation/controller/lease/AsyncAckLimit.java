@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.lease;
 
 /**
  * Computes the log position up to which a master requests to acknowledge unreplicated writes. The

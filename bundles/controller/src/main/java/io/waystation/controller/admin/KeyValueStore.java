@@ -1,4 +1,6 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
+
+import io.waystation.controller.KeyValues;
 
 import org.osgi.annotation.versioning.ProviderType;
 

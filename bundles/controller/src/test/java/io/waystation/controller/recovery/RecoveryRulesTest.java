@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.recovery;
 
 import static io.waystation.controller.GroupFixture.A;
 import static io.waystation.controller.GroupFixture.B;
@@ -9,7 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.controller.ChangeVoters;
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupFixture;
+import io.waystation.controller.GroupRecord;
 import io.waystation.controller.GroupRecord.Phase;
+import io.waystation.controller.Verdict;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;

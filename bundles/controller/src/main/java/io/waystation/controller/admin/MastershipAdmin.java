@@ -1,5 +1,7 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
 
+import io.waystation.controller.Election;
+import io.waystation.controller.GroupRecord;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

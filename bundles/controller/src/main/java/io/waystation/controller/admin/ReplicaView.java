@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
 
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

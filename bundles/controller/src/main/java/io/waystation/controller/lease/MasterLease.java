@@ -1,5 +1,6 @@
-package io.waystation.controller;
+package io.waystation.controller.lease;
 
+import io.waystation.controller.VoterSet;
 import io.waystation.spi.NodeId;
 
 import java.util.ArrayDeque;

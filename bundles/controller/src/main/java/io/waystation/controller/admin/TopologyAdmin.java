@@ -1,5 +1,6 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
 
+import io.waystation.controller.TopologyChange;
 import io.waystation.spi.topology.Topology;
 
 import org.osgi.annotation.versioning.ProviderType;

@@ -1,5 +1,6 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
 
+import io.waystation.controller.ControllerState;
 import io.waystation.spi.NodeId;
 
 import java.util.List;

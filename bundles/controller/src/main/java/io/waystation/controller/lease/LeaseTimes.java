@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.lease;
 
 import io.waystation.spi.Check;
 

@@ -1,5 +1,8 @@
-package io.waystation.controller;
+package io.waystation.controller.options;
 
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupRecord;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;

@@ -1,5 +1,6 @@
-package io.waystation.controller;
+package io.waystation.controller.lease;
 
+import io.waystation.controller.GroupRecord;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.admin;
 
 import static io.waystation.controller.GroupFixture.A;
 import static io.waystation.controller.GroupFixture.B;
@@ -10,6 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.GroupCommand.ExtendPositionLimit;
+import io.waystation.controller.GroupFixture;
+import io.waystation.controller.PositionLimits;
+import io.waystation.controller.Verdict;
+import io.waystation.controller.lease.AsyncAckLimit;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;

@@ -1,6 +1,13 @@
-package io.waystation.controller;
+package io.waystation.controller.recovery;
 
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.Election;
+import io.waystation.controller.GroupRecord;
 import io.waystation.controller.GroupRecord.Phase;
+import io.waystation.controller.ReplaceConfiguration;
+import io.waystation.controller.Revision;
+import io.waystation.controller.VoterSet;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;

@@ -1,4 +1,4 @@
-package io.waystation.controller;
+package io.waystation.controller.election;
 
 import static io.waystation.controller.GroupFixture.A;
 import static io.waystation.controller.GroupFixture.B;
@@ -7,11 +7,14 @@ import static io.waystation.controller.GroupFixture.GROUP;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.controller.ElectionPlanner.Observation;
-import io.waystation.controller.ElectionPlanner.RequestAgreement;
-import io.waystation.controller.ElectionPlanner.Submit;
-import io.waystation.controller.ElectionPlanner.SubmitLater;
-import io.waystation.controller.ElectionPlanner.Wait;
+import io.waystation.controller.GroupCommand;
+import io.waystation.controller.GroupFixture;
+import io.waystation.controller.Verdict;
+import io.waystation.controller.election.ElectionPlanner.Observation;
+import io.waystation.controller.election.ElectionPlanner.RequestAgreement;
+import io.waystation.controller.election.ElectionPlanner.Submit;
+import io.waystation.controller.election.ElectionPlanner.SubmitLater;
+import io.waystation.controller.election.ElectionPlanner.Wait;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;

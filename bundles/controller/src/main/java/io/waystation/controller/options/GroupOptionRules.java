@@ -1,5 +1,9 @@
-package io.waystation.controller;
+package io.waystation.controller.options;
 
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.GroupRecord;
+import io.waystation.controller.ReplaceConfiguration;
+import io.waystation.controller.Revision;
 import io.waystation.spi.Check;
 import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.route.FloatingAddress;
