@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
  */
 final class BinaryHeader {
 
-    /** Codes above 32767 lose their upper 16 bits, which are these for all that exist. */
+    /**
+     * The upper 16 bits that a binary header drops from codes above 32767. They are the same for
+     * all such codes.
+     */
     private static final int LOST_BITS = 3 << 16;
 
     private static final byte[] NO_TEXT = {};

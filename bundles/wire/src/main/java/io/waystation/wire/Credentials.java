@@ -16,9 +16,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The access key and the secret key of a client user, who signs his requests with them. The
- * signature is the HMAC-SHA1 of the values of all fields in the order of their names, then of the
- * body, in base64: as RocketMQ's {@code AclClientRPCHook} makes it. Immutable.
+ * The access key and secret key with which a client user signs requests. The signature is the
+ * Base64 HMAC-SHA1 of all field values, ordered by field name, followed by the body. It matches
+ * RocketMQ's {@code AclClientRPCHook}. Immutable.
  */
 public final class Credentials {
 
@@ -26,7 +26,7 @@ public final class Credentials {
     private static final String SIGNATURE = "Signature";
     private static final String ALGORITHM = "HmacSHA1";
 
-    /** Keeps the array by which it reads bodies that are not on the heap. */
+    /** One MAC per thread, which reuses its scratch array for off-heap bodies. */
     private static final FastThreadLocal<Mac> MAC =
             new FastThreadLocal<Mac>() {
                 @Override
@@ -39,7 +39,9 @@ public final class Credentials {
     private final String secretKey;
 
     /**
-     * @throws IllegalArgumentException when one of them is empty
+     * Creates credentials.
+     *
+     * @throws IllegalArgumentException if either key is empty
      */
     public Credentials(String accessKey, String secretKey) {
         if (accessKey.isEmpty() || secretKey.isEmpty()) {
@@ -50,20 +52,20 @@ public final class Credentials {
     }
 
     /**
-     * Reads a file like the {@code tools.yml} of RocketMQ's tools, as {@link #text} writes it.
+     * Reads a file in the format of RocketMQ's {@code tools.yml}, as {@link #text} writes it.
      *
-     * @throws IllegalArgumentException when it does not have both keys
+     * @throws IllegalArgumentException if either key is missing
      */
     public static Credentials read(Path file) throws IOException {
         return KeysFile.read(file);
     }
 
-    /** What {@link #read} reads: it has the secret key. */
+    /** Returns the file content that {@link #read} parses. It includes the secret key. */
     public String text() {
         return "accessKey: " + accessKey + "\nsecretKey: " + secretKey + "\n";
     }
 
-    /** Who has signed a request, or says so; null when nobody does. */
+    /** Returns the unverified access key of a request, or null if it has none. */
     public static @Nullable String accessKeyOf(RemotingCommand request) {
         return request.optionalText(ACCESS_KEY);
     }
@@ -76,13 +78,13 @@ public final class Credentials {
         return secretKey;
     }
 
-    /** Signs a request that is complete but for that. */
+    /** Signs a request. Its other fields and its body must already be set. */
     public void sign(RemotingCommand request) {
         request.add(ACCESS_KEY, accessKey);
         request.add(SIGNATURE, ByteBuffer.wrap(signature(request)));
     }
 
-    /** Whether a request was signed with this secret key, and is as it was then. */
+    /** Returns whether a request was signed with this secret key and is unmodified. */
     public boolean haveSigned(RemotingCommand request) {
         ByteBuffer given = request.optionalBytes(SIGNATURE);
         byte[] signature = new byte[given.remaining()];
@@ -110,7 +112,7 @@ public final class Credentials {
         return Base64.getEncoder().encode(mac.doFinal());
     }
 
-    /** Without the secret key. */
+    /** Returns a description that omits the secret key. */
     @Override
     public String toString() {
         return "Credentials[" + accessKey + "]";

@@ -1,16 +1,21 @@
 package io.waystation.wire;
 
-/** Decimal numbers and ASCII words in byte arrays, without strings between. */
+/**
+ * Parses and formats decimal numbers and ASCII words in byte arrays, without intermediate strings.
+ */
 final class Decimal {
 
-    /** What {@link #parse} returns for text that is no number; also the smallest long itself. */
+    /**
+     * The result of {@link #parse} for text that is not a number, and for {@code Long.MIN_VALUE}
+     * itself.
+     */
     static final long INVALID = Long.MIN_VALUE;
 
     private static final String LONG_MIN = "-9223372036854775808";
 
     private Decimal() {}
 
-    /** Digits and sign of a value: 1 to 20. */
+    /** Returns the number of characters of a value including its sign, from 1 to 20. */
     static int length(long value) {
         if (value == Long.MIN_VALUE) {
             return LONG_MIN.length();
@@ -36,7 +41,7 @@ final class Decimal {
         }
     }
 
-    /** The number that stands in those bytes and nothing else, or {@link #INVALID}. */
+    /** Parses a byte range that contains exactly one number, or returns {@link #INVALID}. */
     static long parse(byte[] in, int start, int length) {
         boolean negative = length > 0 && in[start] == '-';
         int first = negative ? start + 1 : start;
@@ -59,7 +64,7 @@ final class Decimal {
         return equalsIgnoreCase(in, start, length, LONG_MIN);
     }
 
-    /** Compares with a word in lower case. */
+    /** Compares a byte range with a lower-case word, ignoring case. */
     static boolean equalsIgnoreCase(byte[] in, int start, int length, String word) {
         if (length != word.length()) {
             return false;

@@ -1,6 +1,6 @@
 package io.waystation.wire;
 
-/** A header field is missing or is not of its type; answered with INVALID_PARAMETER. */
+/** Signals a missing or malformed header field. The response code is INVALID_PARAMETER. */
 public final class FieldException extends WireException {
 
     private static final long serialVersionUID = 1L;
@@ -19,21 +19,21 @@ public final class FieldException extends WireException {
 
     static FieldException illTyped(String field, String type, String value) {
         return new FieldException(
-                field, "field '" + field + "' is not " + type + ": '" + shown(value) + "'");
+                field, "field '" + field + "' is not " + type + ": '" + sanitize(value) + "'");
     }
 
-    /** A field that is well-typed but outside its range. */
+    /** Creates the exception for a field whose value is out of range. */
     public static FieldException outOfRange(String field, String rule) {
         return new FieldException(field, "field '" + field + "' " + rule);
     }
 
-    /** The name of the offending field. */
+    /** Returns the name of the offending field. */
     public String field() {
         return field;
     }
 
-    /** At most 32 characters, nothing that could break a log line. */
-    private static String shown(String value) {
+    /** Truncates a value to 32 characters and replaces those that could break a log line. */
+    private static String sanitize(String value) {
         StringBuilder text = new StringBuilder(SHOWN_CHARS_MAX);
         for (int i = 0; i < value.length() && i < SHOWN_CHARS_MAX; i++) {
             char c = value.charAt(i);

@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Extension fields as offsets over one byte array: nothing is decoded before it is asked for. A
- * received table lies over the header's bytes; added fields are appended behind them. When a name
- * occurs twice the last one counts. Not thread-safe.
+ * The extension fields of a header, stored as offsets into one byte array and decoded lazily. A
+ * received table points into the header's bytes, and added fields are appended after them. If a
+ * name occurs twice, the last occurrence wins. Not thread-safe.
  */
 final class FieldTable {
 
-    /** Fields of one header; clients send about 20. */
+    /** The maximum number of fields per header. Clients send about 20. */
     static final int FIELDS_MAX = 512;
 
     private static final int SPAN = 4;
@@ -32,7 +32,7 @@ final class FieldTable {
         this(NO_BYTES);
     }
 
-    /** Over a received header, which this table owns from now on. */
+    /** Creates a table over a received header, and takes ownership of the array. */
     FieldTable(byte[] header) {
         bytes = header;
         end = header.length;
@@ -78,7 +78,7 @@ final class FieldTable {
         return new String(bytes, start, length, StandardCharsets.UTF_8);
     }
 
-    /** The index of the last field of that name, or -1. Names in use are ASCII. */
+    /** Returns the index of the last field with the given ASCII name, or -1. */
     int find(String name) {
         for (int field = count - 1; field >= 0; field--) {
             if (nameLength(field) == name.length() && matches(nameStart(field), name)) {
@@ -88,7 +88,7 @@ final class FieldTable {
         return -1;
     }
 
-    /** The fields in the order of their names, each name once: the field that counts. */
+    /** Returns the field indexes sorted by name, with only the last occurrence of each name. */
     int[] byName() {
         int[] sorted = new int[count];
         int names = 0;
@@ -133,7 +133,7 @@ final class FieldTable {
         return true;
     }
 
-    /** A field that lies in the received header. */
+    /** Adds a field whose name and value are already in the byte array. */
     void addSpan(int nameStart, int nameLength, int valueStart, int valueLength) {
         if (count == FIELDS_MAX) {
             throw new FrameException("more than " + FIELDS_MAX + " header fields");

@@ -3,15 +3,21 @@ package io.waystation.wire;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Frames: {@code int32 length, int32 (serialisation << 24 | header length), header, body}, where
- * the length does not count itself. Safe for use by several threads.
+ * Encodes and decodes frames of the form {@code int32 length, int32 (serialisation << 24 | header
+ * length), header, body}. The length excludes its own four bytes. Thread-safe.
  */
 public final class FrameCodec {
 
-    /** The length and the header mark. */
+    /**
+     * The combined size of the length field and the word that holds the serialisation type and
+     * header length.
+     */
     public static final int PREFIX_BYTES = 8;
 
-    /** A property block of 32767 bytes, each escaped to six, fits five times. */
+    /**
+     * The maximum header size. It holds five property blocks of 32767 bytes even if every byte is
+     * escaped to six.
+     */
     public static final int HEADER_BYTES_MAX = 1024 * 1024;
 
     private static final int MARK_BYTES = 4;
@@ -19,11 +25,11 @@ public final class FrameCodec {
     private FrameCodec() {}
 
     /**
-     * Reads a frame that is wholly there. The command's body is a retained slice of {@code in}.
+     * Decodes a completely received frame. The command's body is a retained slice of {@code in}.
      *
-     * @param in stands behind the length
-     * @param length the frame's length, at most what is readable
-     * @throws FrameException if this is not a frame; nothing is retained then
+     * @param in positioned after the length field
+     * @param length the frame's length, at most the readable bytes
+     * @throws FrameException if the frame is malformed; nothing is retained then
      */
     public static RemotingCommand decode(ByteBuf in, int length) {
         if (length < MARK_BYTES) {
@@ -53,13 +59,13 @@ public final class FrameCodec {
     }
 
     /**
-     * Writes everything of a frame but the body's bytes, whose length it counts.
+     * Writes a frame's prefix and header, but not its body. The length field includes the body.
      *
-     * @throws IllegalArgumentException if the frame would be longer than clients take; nothing is
-     *     written then
+     * @throws IllegalArgumentException if the frame would exceed the size that clients accept;
+     *     nothing is written then
      */
     public static void encodeHead(RemotingCommand command, ByteBuf out) {
-        HeaderBuffer header = HeaderBuffer.emptied();
+        HeaderBuffer header = HeaderBuffer.acquire();
         if (command.serialization() == Serialization.JSON) {
             JsonHeader.encode(command, header);
         } else {

@@ -1,9 +1,6 @@
 package io.waystation.wire;
 
-/**
- * Bytes that are not a frame of this protocol. There is no request to answer: the connection that
- * sent them is closed.
- */
+/** Signals a malformed frame. No response is possible, so the connection is closed. */
 public final class FrameException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

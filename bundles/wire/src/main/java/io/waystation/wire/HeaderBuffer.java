@@ -4,10 +4,10 @@ import io.netty.util.concurrent.FastThreadLocal;
 
 import java.util.Arrays;
 
-/** Scratch space of a thread in which it puts a header together. */
+/** A per-thread scratch buffer for encoding a header. */
 final class HeaderBuffer {
 
-    private static final int KEPT_BYTES_MAX = 64 * 1024;
+    private static final int RETAINED_BYTES_MAX = 64 * 1024;
     private static final byte[] HEX = {
         '0', '1', '2', '3', '4', '5', '6', '7', '8', '9', 'a', 'b', 'c', 'd', 'e', 'f'
     };
@@ -22,11 +22,11 @@ final class HeaderBuffer {
     private byte[] bytes = new byte[1024];
     private int length;
 
-    /** The current thread's buffer, emptied. */
-    static HeaderBuffer emptied() {
+    /** Clears and returns the current thread's buffer. */
+    static HeaderBuffer acquire() {
         HeaderBuffer buffer = CURRENT.get();
         buffer.length = 0;
-        if (buffer.bytes.length > KEPT_BYTES_MAX) {
+        if (buffer.bytes.length > RETAINED_BYTES_MAX) {
             buffer.bytes = new byte[1024];
         }
         return buffer;
@@ -66,7 +66,7 @@ final class HeaderBuffer {
         putShort(value);
     }
 
-    /** Overwrites four bytes that were put before. */
+    /** Overwrites four previously written bytes. */
     void setInt(int at, int value) {
         bytes[at] = (byte) (value >>> 24);
         bytes[at + 1] = (byte) (value >>> 16);
@@ -81,7 +81,7 @@ final class HeaderBuffer {
         length += digits;
     }
 
-    /** Puts UTF-8 text as the inside of a JSON string. */
+    /** Appends UTF-8 text with JSON string escaping, without the enclosing quotes. */
     void putEscaped(byte[] text, int start, int count) {
         ensure(count);
         int end = start + count;

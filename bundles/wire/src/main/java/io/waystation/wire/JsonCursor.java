@@ -1,9 +1,9 @@
 package io.waystation.wire;
 
 /**
- * Walks over the JSON text of a header. A string's escapes are replaced in place, by UTF-8 that is
- * never longer, so that {@link #start} and {@link #length} are its value. Numbers and words are
- * their own text; a nested object or array is skipped and has no value.
+ * A cursor over the JSON text of a header. String escapes are replaced in place by their UTF-8
+ * form, which is never longer, so {@link #start} and {@link #length} delimit the value. Numbers and
+ * literals are returned as text. A nested object or array is skipped and has no value.
  */
 final class JsonCursor {
 
@@ -19,28 +19,31 @@ final class JsonCursor {
         in = text;
     }
 
-    /** Where the last string or value starts. */
+    /** Returns the start index of the last string or value. */
     int start() {
         return start;
     }
 
-    /** Its bytes. */
+    /** Returns the length in bytes of the last string or value. */
     int length() {
         return length;
     }
 
-    /** True if the last value was the word null or nested. */
+    /** Returns whether the last value was {@code null} or a nested object or array. */
     boolean isAbsent() {
         return !quoted && (length == 0 || Decimal.equalsIgnoreCase(in, start, length, "null"));
     }
 
     void expect(char c) {
         if (!skipIf(c)) {
-            throw bad("'" + c + "' expected");
+            throw malformed("'" + c + "' expected");
         }
     }
 
-    /** Skips white space and that character, if it is next. */
+    /**
+     * Skips whitespace, then consumes the given character if it is next. Returns whether it was
+     * consumed.
+     */
     boolean skipIf(char c) {
         if (peek() != c) {
             return false;
@@ -49,8 +52,11 @@ final class JsonCursor {
         return true;
     }
 
-    /** Behind a member: true at a comma, false at the closing character. */
-    boolean another(char close) {
+    /**
+     * Consumes the separator after a member. Returns true for a comma and false for the closing
+     * character.
+     */
+    boolean hasNextMember(char close) {
         if (skipIf(',')) {
             return true;
         }
@@ -60,7 +66,7 @@ final class JsonCursor {
 
     void expectEnd() {
         if (peek() != 0) {
-            throw bad("more text after the header");
+            throw malformed("more text after the header");
         }
     }
 
@@ -90,7 +96,7 @@ final class JsonCursor {
         }
         length = at - start;
         if (length == 0) {
-            throw bad("value expected");
+            throw malformed("value expected");
         }
     }
 
@@ -112,7 +118,7 @@ final class JsonCursor {
                 continue;
             }
             if (b == 0) {
-                throw bad("unterminated object or array");
+                throw malformed("unterminated object or array");
             }
             at++;
             if (b == '{' || b == '[') {
@@ -121,7 +127,7 @@ final class JsonCursor {
                 depth--;
             }
             if (depth > DEPTH_MAX) {
-                throw bad("nested deeper than " + DEPTH_MAX);
+                throw malformed("nested deeper than " + DEPTH_MAX);
             }
         } while (depth > 0);
         quoted = false;
@@ -145,16 +151,18 @@ final class JsonCursor {
             }
         }
         if (at == in.length) {
-            throw bad("unterminated string");
+            throw malformed("unterminated string");
         }
         at++;
         length = out - start;
     }
 
-    /** Replaces the escape that stands at the cursor; returns where the value goes on. */
+    /**
+     * Decodes the escape at the cursor into index {@code out}, and returns the next write index.
+     */
     private int escape(int out) {
         if (at + 1 >= in.length) {
-            throw bad("unterminated string");
+            throw malformed("unterminated string");
         }
         byte kind = in[at + 1];
         at += 2;
@@ -176,7 +184,7 @@ final class JsonCursor {
             case 'u':
                 return putCodePoint(out, codePoint());
             default:
-                throw bad("unknown escape");
+                throw malformed("unknown escape");
         }
     }
 
@@ -202,13 +210,13 @@ final class JsonCursor {
 
     private int hex4() {
         if (at + 4 > in.length) {
-            throw bad("unterminated string");
+            throw malformed("unterminated string");
         }
         int value = 0;
         for (int end = at + 4; at < end; at++) {
             int digit = Character.digit((char) (in[at] & 0xff), 16);
             if (digit < 0) {
-                throw bad("bad \\u escape");
+                throw malformed("bad \\u escape");
             }
             value = value << 4 | digit;
         }
@@ -238,7 +246,7 @@ final class JsonCursor {
         return out + 1;
     }
 
-    private FrameException bad(String what) {
+    private FrameException malformed(String what) {
         return new FrameException("JSON header: " + what + " at byte " + at);
     }
 }

@@ -33,14 +33,17 @@ final class JsonHeader {
         command = new RemotingCommand(new FieldTable(header));
     }
 
-    /** The array becomes the command's: escapes are replaced in place. */
+    /**
+     * Decodes a header. The command takes ownership of the array, in which escapes are replaced in
+     * place.
+     */
     static RemotingCommand decode(byte[] header) {
         return new JsonHeader(header).decode();
     }
 
     private RemotingCommand decode() {
         in.expect('{');
-        for (boolean more = !in.skipIf('}'); more; more = in.another('}')) {
+        for (boolean more = !in.skipIf('}'); more; more = in.hasNextMember('}')) {
             in.string();
             int start = in.start();
             int length = in.length();
@@ -105,7 +108,7 @@ final class JsonHeader {
             in.value();
             return;
         }
-        for (boolean more = !in.skipIf('}'); more; more = in.another('}')) {
+        for (boolean more = !in.skipIf('}'); more; more = in.hasNextMember('}')) {
             in.string();
             int start = in.start();
             int length = in.length();

@@ -23,8 +23,8 @@ final class KeysFile {
         String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
         String access = value(file, text, "accessKey");
         String secret = value(file, text, "secretKey");
-        // Quotes are valid in a secret key but not in an access key, which thus shows the file's
-        // style.
+        // A secret key may contain quotes but an access key may not, so the access key shows
+        // whether the file quotes its values.
         return QUOTED.matcher(access).matches()
                 ? new Credentials(unquote(access), unquote(secret))
                 : new Credentials(access, secret);

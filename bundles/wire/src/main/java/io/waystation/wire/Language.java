@@ -5,7 +5,7 @@ public final class Language {
 
     public static final int JAVA = 0;
 
-    /** For a name or number that is not known here; clients and brokers treat it as opaque. */
+    /** The code for an unknown language name or number. Clients and brokers treat it as opaque. */
     public static final int OTHER = 7;
 
     private static final String[] NAMES = {
@@ -15,12 +15,12 @@ public final class Language {
 
     private Language() {}
 
-    /** The name of a language number, {@code OTHER} for one out of range. */
+    /** Returns the name of a language number, or {@code OTHER} if it is out of range. */
     public static String name(int language) {
         return language >= 0 && language < NAMES.length ? NAMES[language] : NAMES[OTHER];
     }
 
-    /** The number of a language name, {@link #OTHER} for an unknown one. */
+    /** Returns the number of a language name, or {@link #OTHER} if it is unknown. */
     public static int number(String name) {
         for (int i = 0; i < NAMES.length; i++) {
             if (NAMES[i].equals(name)) {

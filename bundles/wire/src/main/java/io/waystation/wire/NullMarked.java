@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Types in the package are not null unless they say so: JSpecify's annotation of this name, for
- * modules of Java 8. JSpecify's own has a target that Java 8 does not know, of which the compiler
- * warns; the null checker goes by the simple name.
+ * Marks a package's types as non-null by default. It replaces JSpecify's annotation in Java 8
+ * modules, where that annotation's module target causes a compiler warning. The null checker
+ * matches it by its simple name.
  */
 @Documented
 @Target(ElementType.PACKAGE)

@@ -8,23 +8,28 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * One request or response. Fields of a received command are offsets over its header's bytes and
- * stay readable after {@link #release}; only the body is counted.
+ * One request or response. The fields of a received command are offsets into its header bytes and
+ * stay readable after {@link #release}; only the body is reference-counted.
  *
- * <p>Ownership of the body: a command owns one reference. Who sends a command gives that reference
- * away, whatever becomes of the send. A received request is released by the caller of the handler
- * when the handler returns; a handler that needs the body later calls {@link #retain} first and
- * {@link #release} when done. A body is a slice of the receive buffer and pins all of it (up to 64
- * KiB or the frame): copy what is kept for long. A command with an empty body needs neither.
+ * <p>A command owns one reference to its body. Sending a command transfers that reference, even if
+ * the send fails. A received request is released when its handler returns; a handler that needs the
+ * body later calls {@link #retain} first and {@link #release} when done. A body is a slice of the
+ * receive buffer and pins all of it (up to 64 KiB or the frame size), so copy data that is kept for
+ * long. A command with an empty body needs no reference counting.
  *
- * <p>Not thread-safe: one thread at a time, handed over safely.
+ * <p>Not thread-safe: use it on one thread at a time, and publish it safely.
  */
 public final class RemotingCommand {
 
-    /** The protocol version sent in every command: 5.3.3; clients take it as the broker's. */
+    /**
+     * The protocol version sent in every command, 5.3.3. Clients treat it as the broker's version.
+     */
     public static final int VERSION = 479;
 
-    /** No frame is longer, length prefix not counted: clients close the connection on more. */
+    /**
+     * The maximum frame size, excluding the length prefix. Clients close the connection on a larger
+     * frame.
+     */
     public static final int FRAME_BYTES_MAX = 16 * 1024 * 1024;
 
     private static final int FLAG_RESPONSE = 1;
@@ -44,12 +49,14 @@ public final class RemotingCommand {
         this.fields = fields;
     }
 
-    /** A new request with a JSON header; the sending channel sets its opaque. */
+    /** Creates a request with a JSON header. The sending channel sets its opaque. */
     public static RemotingCommand request(int code) {
         return request(code, Serialization.JSON);
     }
 
-    /** A new request; the sending channel sets its opaque. */
+    /**
+     * Creates a request with the given header serialisation. The sending channel sets its opaque.
+     */
     public static RemotingCommand request(int code, Serialization serialization) {
         RemotingCommand request = new RemotingCommand(new FieldTable());
         request.code = code;
@@ -57,7 +64,10 @@ public final class RemotingCommand {
         return request;
     }
 
-    /** A response to this request, in its serialisation; to a one-way request: never sent. */
+    /**
+     * Creates a response to this request, with the same serialisation. A response to a one-way
+     * request is never sent.
+     */
     public RemotingCommand response(int responseCode) {
         RemotingCommand response = new RemotingCommand(new FieldTable());
         response.code = responseCode;
@@ -67,7 +77,7 @@ public final class RemotingCommand {
         return response;
     }
 
-    /** A response to this request with a remark for a human reader. */
+    /** Creates a response to this request with a human-readable remark. */
     public RemotingCommand response(int responseCode, String responseRemark) {
         RemotingCommand response = response(responseCode);
         response.remark = responseRemark;
@@ -78,17 +88,17 @@ public final class RemotingCommand {
         return code;
     }
 
-    /** The number that matches a response to its request. */
+    /** Returns the correlation id that matches a response to its request. */
     public int opaque() {
         return opaque;
     }
 
-    /** The sender's protocol version, see {@link #VERSION}. */
+    /** Returns the sender's protocol version; see {@link #VERSION}. */
     public int version() {
         return version;
     }
 
-    /** The sender's language, see {@link Language}. */
+    /** Returns the sender's language; see {@link Language}. */
     public int language() {
         return language;
     }
@@ -101,7 +111,7 @@ public final class RemotingCommand {
         return (flag & FLAG_RESPONSE) != 0;
     }
 
-    /** True if no answer is wanted; of a response: if its request was one-way. */
+    /** Returns whether this is a one-way request, or the response to one. */
     public boolean isOneWay() {
         return (flag & FLAG_ONE_WAY) != 0;
     }
@@ -116,13 +126,13 @@ public final class RemotingCommand {
         return this;
     }
 
-    /** Sets the number by which the response will be found: for the sending channel. */
+    /** Sets the correlation id. Called by the sending channel. */
     public RemotingCommand withOpaque(int number) {
         opaque = number;
         return this;
     }
 
-    /** Says something about this command that is none of its fields. */
+    /** Sets the free-text remark. */
     public RemotingCommand withRemark(String text) {
         remark = text;
         return this;
@@ -130,7 +140,7 @@ public final class RemotingCommand {
 
     // --- the body
 
-    /** The body without its own reference count: valid until {@link #release}. */
+    /** Returns the body without retaining it. It is valid until {@link #release}. */
     public ByteBuf body() {
         return body;
     }
@@ -152,7 +162,7 @@ public final class RemotingCommand {
         return withBody(Unpooled.wrappedBuffer(newBody));
     }
 
-    /** A copy of the body's bytes. */
+    /** Returns a copy of the body's bytes. */
     public byte[] bodyBytes() {
         byte[] bytes = new byte[body.readableBytes()];
         body.getBytes(body.readerIndex(), bytes);
@@ -165,7 +175,7 @@ public final class RemotingCommand {
         return this;
     }
 
-    /** Gives a reference to the body up. The fields stay readable. */
+    /** Releases a reference to the body. The fields stay readable. */
     public void release() {
         body.release();
     }
@@ -177,7 +187,7 @@ public final class RemotingCommand {
     }
 
     /**
-     * The value as text.
+     * Returns a field's value as text.
      *
      * @throws FieldException if the field is missing
      */
@@ -196,18 +206,18 @@ public final class RemotingCommand {
     }
 
     /**
-     * The value as a 32-bit number.
+     * Returns a field's value as a 32-bit integer.
      *
-     * @throws FieldException if the field is missing or not a decimal 32-bit number
+     * @throws FieldException if the field is missing or not a decimal 32-bit integer
      */
     public int requiredInt(String field) {
         return intAt(required(field), field);
     }
 
     /**
-     * The value as a 32-bit number, or the given one if missing.
+     * Returns a field's value as a 32-bit integer, or {@code ifMissing}.
      *
-     * @throws FieldException if the field is there and not a decimal 32-bit number
+     * @throws FieldException if the field is present but not a decimal 32-bit integer
      */
     public int optionalInt(String field, int ifMissing) {
         int at = fields.find(field);
@@ -215,18 +225,18 @@ public final class RemotingCommand {
     }
 
     /**
-     * The value as a 64-bit number.
+     * Returns a field's value as a 64-bit integer.
      *
-     * @throws FieldException if the field is missing or not a decimal 64-bit number
+     * @throws FieldException if the field is missing or not a decimal 64-bit integer
      */
     public long requiredLong(String field) {
         return longAt(required(field), field);
     }
 
     /**
-     * The value as a 64-bit number, or the given one if missing.
+     * Returns a field's value as a 64-bit integer, or {@code ifMissing}.
      *
-     * @throws FieldException if the field is there and not a decimal 64-bit number
+     * @throws FieldException if the field is present but not a decimal 64-bit integer
      */
     public long optionalLong(String field, long ifMissing) {
         int at = fields.find(field);
@@ -234,31 +244,34 @@ public final class RemotingCommand {
     }
 
     /**
-     * The value as true or false (1 and 0 count too).
+     * Returns a field's value as a boolean; 1 and 0 are also accepted.
      *
-     * @throws FieldException if the field is missing or neither true nor false
+     * @throws FieldException if the field is missing or not a boolean
      */
     public boolean requiredBoolean(String field) {
         return fields.booleanValue(required(field), field);
     }
 
     /**
-     * The value as true or false (1 and 0 count too), or the given one if missing.
+     * Returns a field's value as a boolean, or {@code ifMissing}; 1 and 0 are also accepted.
      *
-     * @throws FieldException if the field is there and neither true nor false
+     * @throws FieldException if the field is present but not a boolean
      */
     public boolean optionalBoolean(String field, boolean ifMissing) {
         int at = fields.find(field);
         return at < 0 ? ifMissing : fields.booleanValue(at, field);
     }
 
-    /** The value as UTF-8 bytes without a copy; empty if missing. Do not write to it. */
+    /**
+     * Returns a field's UTF-8 bytes without copying, or an empty buffer if it is missing. The
+     * caller must not modify them.
+     */
     public ByteBuffer optionalBytes(String field) {
         int at = fields.find(field);
         return at < 0 ? ByteBuffer.allocate(0) : fields.valueBytes(at);
     }
 
-    /** Shows every field in the order of the header, a repeated name each time. */
+    /** Visits every field in header order, including each occurrence of a repeated name. */
     public void forEachField(FieldVisitor visitor) {
         for (int i = 0; i < fields.count(); i++) {
             visitor.field(fields.name(i), fields.value(i));
@@ -288,7 +301,7 @@ public final class RemotingCommand {
         return this;
     }
 
-    /** Leaves the field out when there is no value. */
+    /** Adds a field unless the value is null. */
     public RemotingCommand addIfPresent(String field, @Nullable String value) {
         return value == null ? this : add(field, value);
     }
@@ -302,13 +315,13 @@ public final class RemotingCommand {
         return add(field, value ? "true" : "false");
     }
 
-    /** Adds UTF-8 text; the buffer's position stays. */
+    /** Adds a field from UTF-8 bytes, without changing the buffer's position. */
     public RemotingCommand add(String field, ByteBuffer value) {
         fields.add(field, value);
         return this;
     }
 
-    /** Takes every field of that name out. */
+    /** Removes all fields with the given name. */
     public RemotingCommand remove(String field) {
         fields.remove(field);
         return this;
@@ -324,7 +337,7 @@ public final class RemotingCommand {
         return flag;
     }
 
-    /** The flag as it goes over the wire: of a response only that it is one. */
+    /** Returns the flags to encode. A response carries only the response flag. */
     int wireFlag() {
         return isResponse() ? FLAG_RESPONSE : flag;
     }
@@ -352,7 +365,7 @@ public final class RemotingCommand {
         return kind + what + " opaque=" + opaque + " body=" + body.readableBytes();
     }
 
-    /** Sees one field after the other. */
+    /** A callback that receives each header field. */
     public interface FieldVisitor {
         void field(String name, String value);
     }

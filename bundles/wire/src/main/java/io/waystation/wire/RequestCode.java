@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Request codes of the RocketMQ remoting protocol, 4.9 to 5.5: what the {@code code} of a request
- * frame means. Not every code is served by Waystation; a handler answers the rest with {@link
+ * The request codes of the RocketMQ remoting protocol, versions 4.9 to 5.5. Waystation does not
+ * serve all of them, and responds to the others with {@link
  * ResponseCode#REQUEST_CODE_NOT_SUPPORTED}.
  */
 public final class RequestCode {
@@ -196,7 +196,9 @@ public final class RequestCode {
 
     private RequestCode() {}
 
-    /** The name and number of a code, for logs and remarks: {@code PULL_MESSAGE(11)}. */
+    /**
+     * Returns the name and number of a code for logs and remarks, such as {@code PULL_MESSAGE(11)}.
+     */
     public static String describe(int code) {
         String name = NAMES.get(code);
         return name == null ? Integer.toString(code) : name + "(" + code + ")";

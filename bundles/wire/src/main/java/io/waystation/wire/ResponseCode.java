@@ -2,10 +2,10 @@ package io.waystation.wire;
 
 import java.util.Map;
 
-/** Response codes of the RocketMQ remoting protocol: what the {@code code} of a response means. */
+/** The response codes of the RocketMQ remoting protocol. */
 public final class ResponseCode {
 
-    // Of the remoting layer itself.
+    // Codes of the remoting layer.
     public static final int SUCCESS = 0;
     public static final int SYSTEM_ERROR = 1;
     public static final int SYSTEM_BUSY = 2;
@@ -85,7 +85,9 @@ public final class ResponseCode {
 
     private ResponseCode() {}
 
-    /** The name and number of a code, for logs and remarks: {@code SYSTEM_BUSY(2)}. */
+    /**
+     * Returns the name and number of a code for logs and remarks, such as {@code SYSTEM_BUSY(2)}.
+     */
     public static String describe(int code) {
         String name = NAMES.get(code);
         return name == null ? Integer.toString(code) : name + "(" + code + ")";

@@ -1,6 +1,6 @@
 package io.waystation.wire;
 
-/** How the header of a frame is written. A response uses the one of its request. */
+/** The encoding of a frame's header. A response uses the same encoding as its request. */
 public enum Serialization {
     /** Type 0: a JSON object, the default of Java clients. */
     JSON(0),
@@ -13,7 +13,7 @@ public enum Serialization {
         this.wireType = wireType;
     }
 
-    /** The number in the first byte of the header mark. */
+    /** Returns the type number, which is sent in the byte before the header length. */
     public int wireType() {
         return wireType;
     }

@@ -1,8 +1,8 @@
 package io.waystation.wire;
 
 /**
- * A request that cannot be served as it is: its {@link #responseCode} and message are the answer
- * the client gets. Thrown by decoders of headers and bodies, and by handlers; the connection stays
+ * Signals a request that cannot be served. The client receives the {@link #responseCode} and the
+ * message as its response. Thrown by header and body decoders and by handlers; the connection stays
  * open.
  */
 public class WireException extends RuntimeException {
@@ -12,8 +12,10 @@ public class WireException extends RuntimeException {
     private final int responseCode;
 
     /**
+     * Creates the exception.
+     *
      * @param responseCode one of {@link ResponseCode}
-     * @param message what is wrong, for the client's eyes: it becomes the remark
+     * @param message the error text for the client, which becomes the response's remark
      */
     public WireException(int responseCode, String message) {
         super(message);

@@ -34,7 +34,7 @@ class CredentialsTest {
     private static final Credentials SHOP = new Credentials("shop", SECRET);
     private static final byte[] BODY = "héllo".getBytes(StandardCharsets.UTF_8);
 
-    /** The signature as it is described: over a sorted map of texts. */
+    /** Computes the reference signature from a sorted map of field values. */
     private static String signature(Map<String, String> fields, byte[] body)
             throws GeneralSecurityException {
         StringBuilder values = new StringBuilder();
@@ -46,10 +46,10 @@ class CredentialsTest {
         return Base64.getEncoder().encodeToString(mac.doFinal(body));
     }
 
-    /** With the binary header RocketMQ's client writes fields twice once they are signed. */
+    /** With the binary header, RocketMQ's client writes the fields of a signed request twice. */
     @ParameterizedTest
     @EnumSource
-    void knowsWhatRocketMqHasSigned(Serialization serialization) throws Exception {
+    void verifiesRocketMqSignature(Serialization serialization) throws Exception {
         SendMessageRequestHeaderV2 header = new SendMessageRequestHeaderV2();
         header.setA("group");
         header.setB("topic");
@@ -79,7 +79,7 @@ class CredentialsTest {
     }
 
     @Test
-    void signsLikeThat() throws Exception {
+    void signsLikeRocketMq() throws Exception {
         RemotingCommand request =
                 RemotingCommand.request(RequestCode.SEND_MESSAGE_V2)
                         .add("b", "topic")
@@ -93,10 +93,12 @@ class CredentialsTest {
     }
 
     @Test
-    void seesWhatWasChangedAfterwards() {
+    void detectsModificationAfterSigning() {
         assertTrue(SHOP.haveSigned(signed()));
         assertFalse(SHOP.haveSigned(signed().withBody(new byte[] {1})));
-        assertFalse(SHOP.haveSigned(signed().add("topic", "another")), "the last one counts");
+        assertFalse(
+                SHOP.haveSigned(signed().add("topic", "another")),
+                "the last occurrence of a field is signed");
         assertFalse(SHOP.haveSigned(signed().remove("topic")));
         assertFalse(SHOP.haveSigned(signed().remove("Signature")));
     }
@@ -111,7 +113,7 @@ class CredentialsTest {
     }
 
     @Test
-    void readsBodiesWhereverTheyAre() {
+    void verifiesCompositeAndDirectBodies() {
         ByteBuf direct = Unpooled.directBuffer().writeBytes(BODY, 0, 3);
         ByteBuf rest = Unpooled.wrappedBuffer(BODY, 3, BODY.length - 3);
         RemotingCommand request = signed().withBody(Unpooled.wrappedBuffer(direct, rest));
@@ -120,8 +122,8 @@ class CredentialsTest {
     }
 
     @Test
-    void areReadFromAFileAsTheyAreWritten(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("tools.yml"), SHOP.text());
+    void roundTripsThroughFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("tools.yml"), SHOP.text());
         assertEquals(SHOP.text(), Credentials.read(file).text());
         assertFalse(SHOP.toString().contains(SECRET));
         Files.writeString(file, "accessKey: shop\n");

@@ -134,7 +134,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void passesOverWhatItDoesNotKnow() {
+    void skipsUnknownJsonMembers() {
         RemotingCommand command =
                 ofJson(
                         " {\"x\": {\"y\":[1,{\"z\":\"}\\\"\"}]}, \"CODE\" : \"34\","
@@ -178,7 +178,7 @@ class FrameCodecTest {
                 "{code:1}",
                 "{\"code\":1,\"a\":#}"
             })
-    void refusesJsonThatIsNoHeader(String header) {
+    void rejectsMalformedJsonHeader(String header) {
         assertThrows(FrameException.class, () -> ofJson(header));
     }
 
@@ -202,7 +202,7 @@ class FrameCodecTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // too short; remark, fields, name, value with impossible lengths
+                // A truncated header, then invalid lengths of the remark, fields, name and value.
                 "0022",
                 "00220002010000000900000000ffffffff",
                 "002200020100000009000000000000000100000000",
@@ -212,7 +212,7 @@ class FrameCodecTest {
                 "0022000201000000090000000000000000000000070001617fffffff",
                 "002200020100000009000000000000000000000007000161ffffffff",
             })
-    void refusesBinaryThatIsNoHeader(String hex) {
+    void rejectsMalformedBinaryHeader(String hex) {
         byte[] header = HexFormat.of().parseHex(hex);
         assertThrows(FrameException.class, () -> ofFrame(1, header, new byte[0]));
     }
@@ -223,12 +223,12 @@ class FrameCodecTest {
         ByteBuf in = Unpooled.buffer().writeInt(11).writeZero(10);
         assertThrows(FrameException.class, () -> FrameCodec.decode(in, 14));
         assertThrows(FrameException.class, () -> FrameCodec.decode(Unpooled.buffer(), 3));
-        byte[] long1 = new byte[FrameCodec.HEADER_BYTES_MAX + 1];
-        assertThrows(FrameException.class, () -> ofFrame(1, long1, new byte[0]));
+        byte[] oversized = new byte[FrameCodec.HEADER_BYTES_MAX + 1];
+        assertThrows(FrameException.class, () -> ofFrame(1, oversized, new byte[0]));
     }
 
     @Test
-    void refusesToWriteAFrameThatClientsDoNotTake() {
+    void refusesToEncodeOversizedFrame() {
         RemotingCommand command =
                 RemotingCommand.request(1).withBody(new byte[RemotingCommand.FRAME_BYTES_MAX]);
         ByteBuf out = Unpooled.buffer();
@@ -247,7 +247,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void saysWhichFieldIsMissingOrWrong() {
+    void reportsMissingOrMalformedField() {
         RemotingCommand command =
                 RemotingCommand.request(1)
                         .add("n", "12x")
@@ -264,15 +264,15 @@ class FrameCodecTest {
         assertField("b", () -> command.requiredBoolean("b"), "is not true or false: 'maybe?x");
     }
 
-    private static void assertField(String field, Runnable read, String said) {
+    private static void assertField(String field, Runnable read, String expectedMessage) {
         FieldException e = assertThrows(FieldException.class, read::run);
         assertEquals(field, e.field());
         assertEquals(ResponseCode.INVALID_PARAMETER, e.responseCode());
-        assertTrue(String.valueOf(e.getMessage()).contains(said), e.getMessage());
+        assertTrue(String.valueOf(e.getMessage()).contains(expectedMessage), e.getMessage());
     }
 
     @Test
-    void theLastOfTwoFieldsCounts() {
+    void lastDuplicateFieldWins() {
         RemotingCommand command = RemotingCommand.request(1).add("a", 1).add("a", 2).add("b", 3);
         assertEquals(2, command.requiredInt("a"));
         command.remove("a");
@@ -293,7 +293,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void aResponseToAOneWayRequestKnowsIt() {
+    void responseToOneWayRequestIsMarkedOneWay() {
         RemotingCommand response = RemotingCommand.request(1).asOneWay().response(0);
         assertTrue(response.isOneWay());
         assertTrue(response.isResponse());

@@ -34,18 +34,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The same for RocketMQ 4.9.8, whose classes have the names of the newer ones: by reflection. */
+/**
+ * Tests wire compatibility with RocketMQ 4.9.8. It uses reflection because that version's class
+ * names clash with those of 5.5.0.
+ */
 class OlderRocketMqTest {
 
     private static final String COMMAND = "org.apache.rocketmq.remoting.protocol.RemotingCommand";
     private static final String PROTOCOL = "org.apache.rocketmq.common.protocol.";
 
-    private static Older older = new Older(new URL[0]);
+    private static ChildFirstLoader loader = new ChildFirstLoader(new URL[0]);
 
-    /** Looks into its own jars first, so that the newer classes are not seen. */
-    private static final class Older extends URLClassLoader {
+    /** A child-first class loader that hides the newer RocketMQ classes. */
+    private static final class ChildFirstLoader extends URLClassLoader {
 
-        Older(URL[] jars) {
+        ChildFirstLoader(URL[] jars) {
             super(jars, OlderRocketMqTest.class.getClassLoader());
         }
 
@@ -71,16 +74,16 @@ class OlderRocketMqTest {
                 jars.add(jar.toUri().toURL());
             }
         }
-        older = new Older(jars.toArray(URL[]::new));
+        loader = new ChildFirstLoader(jars.toArray(URL[]::new));
     }
 
     @AfterAll
     static void unload() throws IOException {
-        older.close();
+        loader.close();
     }
 
-    private static Object make(String type) throws ReflectiveOperationException {
-        return older.loadClass(type).getConstructor().newInstance();
+    private static Object newInstance(String type) throws ReflectiveOperationException {
+        return loader.loadClass(type).getConstructor().newInstance();
     }
 
     private static Object call(Object target, String method, Object... arguments)
@@ -93,25 +96,27 @@ class OlderRocketMqTest {
         throw new NoSuchMethodException(target.getClass() + "." + method);
     }
 
-    private static Object readByThem(RemotingCommand command) throws ReflectiveOperationException {
+    private static Object decodeWithRocketMq(RemotingCommand command)
+            throws ReflectiveOperationException {
         byte[] frame = FrameCodecTest.encoded(command);
-        return older.loadClass(COMMAND)
+        return loader.loadClass(COMMAND)
                 .getMethod("decode", ByteBuffer.class)
                 .invoke(null, ByteBuffer.wrap(frame, 4, frame.length - 4).slice());
     }
 
-    private static Object bodyByThem(byte[] body, String type) throws ReflectiveOperationException {
-        Class<?> target = older.loadClass(PROTOCOL.replace("protocol.", "") + type);
-        return older.loadClass("org.apache.rocketmq.remoting.protocol.RemotingSerializable")
+    private static Object decodeBodyWithRocketMq(byte[] body, String type)
+            throws ReflectiveOperationException {
+        Class<?> target = loader.loadClass(PROTOCOL.replace("protocol.", "") + type);
+        return loader.loadClass("org.apache.rocketmq.remoting.protocol.RemotingSerializable")
                 .getMethod("decode", byte[].class, Class.class)
                 .invoke(null, body, target);
     }
 
     @ParameterizedTest
     @EnumSource
-    void sendsAndResponsesGoBothWays(Serialization serialization)
+    void exchangesSendRequestAndResponse(Serialization serialization)
             throws ReflectiveOperationException {
-        Object header = make(PROTOCOL + "header.SendMessageRequestHeaderV2");
+        Object header = newInstance(PROTOCOL + "header.SendMessageRequestHeaderV2");
         call(header, "setA", "group");
         call(header, "setB", "topic");
         call(header, "setC", "TBW102");
@@ -122,14 +127,15 @@ class OlderRocketMqTest {
         call(header, "setH", 0);
         call(header, "setI", "TAGS\u0001a\u0002");
         Object request =
-                older.loadClass(COMMAND)
+                loader.loadClass(COMMAND)
                         .getMethod(
                                 "createRequestCommand",
                                 int.class,
-                                older.loadClass("org.apache.rocketmq.remoting.CommandCustomHeader"))
+                                loader.loadClass(
+                                        "org.apache.rocketmq.remoting.CommandCustomHeader"))
                         .invoke(null, 310, header);
         String type = serialization == Serialization.JSON ? "JSON" : "ROCKETMQ";
-        Class<?> types = older.loadClass("org.apache.rocketmq.remoting.protocol.SerializeType");
+        Class<?> types = loader.loadClass("org.apache.rocketmq.remoting.protocol.SerializeType");
         call(
                 request,
                 "setSerializeTypeCurrentRPC",
@@ -141,19 +147,20 @@ class OlderRocketMqTest {
         assertEquals("topic", SendRequestHeader.decode(ours).topic());
         assertEquals(call(request, "getOpaque"), ours.opaque());
 
-        Object response = readByThem(SendResponseHeader.write(ours.response(0), "ID", 1, 2, null));
+        Object response =
+                decodeWithRocketMq(SendResponseHeader.write(ours.response(0), "ID", 1, 2, null));
         assertEquals(ours.opaque(), call(response, "getOpaque"));
         Object read =
                 call(
                         response,
                         "decodeCommandCustomHeader",
-                        older.loadClass(PROTOCOL + "header.SendMessageResponseHeader"));
+                        loader.loadClass(PROTOCOL + "header.SendMessageResponseHeader"));
         assertEquals("ID", call(read, "getMsgId"));
         assertEquals(2L, call(read, "getQueueOffset"));
     }
 
     @Test
-    void theyDecodeOurMessages() throws ReflectiveOperationException {
+    void rocketMqDecodesStoredMessages() throws ReflectiveOperationException {
         HostAddress host = HostAddress.of(new InetSocketAddress("10.0.0.1", 9));
         ByteBuffer out = ByteBuffer.allocate(500);
         MessageWriter writer = new MessageWriter().topic("topic").offsets(3, 4);
@@ -162,7 +169,7 @@ class OlderRocketMqTest {
         out.flip();
         List<?> messages =
                 (List<?>)
-                        older.loadClass("org.apache.rocketmq.common.message.MessageDecoder")
+                        loader.loadClass("org.apache.rocketmq.common.message.MessageDecoder")
                                 .getMethod("decodes", ByteBuffer.class)
                                 .invoke(null, out);
         assertEquals(1, messages.size());
@@ -172,11 +179,11 @@ class OlderRocketMqTest {
     }
 
     @Test
-    void theyReadOurBodiesAndWeTheirs() throws ReflectiveOperationException {
+    void bodiesRoundTripThroughRocketMq() throws ReflectiveOperationException {
         BrokerData broker = new BrokerData("C", "b", Map.of(0L, "10.0.0.1:10911"), null);
         QueueData queues = new QueueData("b", 4, 8, 6, 0);
         byte[] body = new TopicRouteData(List.of(broker), List.of(queues), null).encode();
-        Object route = bodyByThem(body, "protocol.route.TopicRouteData");
+        Object route = decodeBodyWithRocketMq(body, "protocol.route.TopicRouteData");
         byte[] again = (byte[]) call(route, "encode");
         assertEquals(
                 "10.0.0.1:10911",
@@ -184,13 +191,13 @@ class OlderRocketMqTest {
 
         MessageQueue queue = new MessageQueue("T", "b", 1);
         ConsumeStats stats = new ConsumeStats(0, Map.of(queue, new ConsumeOffset(9, 8, 7, 6)));
-        Object theirs = bodyByThem(stats.encode(), "admin.ConsumeStats");
+        Object theirs = decodeBodyWithRocketMq(stats.encode(), "admin.ConsumeStats");
         Map<?, ?> table = (Map<?, ?>) call(theirs, "getOffsetTable");
         assertEquals(1, call(table.keySet().iterator().next(), "getQueueId"));
         byte[] statsAgain = (byte[]) call(theirs, "encode");
         assertEquals(Set.of(queue), ConsumeStats.decode(statsAgain).queues().keySet());
 
-        Object heartbeat = make(PROTOCOL + "heartbeat.HeartbeatData");
+        Object heartbeat = newInstance(PROTOCOL + "heartbeat.HeartbeatData");
         call(heartbeat, "setClientID", "id");
         HeartbeatData ours = HeartbeatData.decode((byte[]) call(heartbeat, "encode"));
         assertEquals("id", ours.clientId());

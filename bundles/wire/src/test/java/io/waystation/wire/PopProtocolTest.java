@@ -28,11 +28,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
-/** Bodies, header fields and receipts of POP, against the classes of RocketMQ 5.5.0. */
+/** Tests POP bodies, header fields and receipts against the classes of RocketMQ 5.5.0. */
 final class PopProtocolTest {
 
     @Test
-    void receiptsGoBothWays() {
+    void receiptsMatchRocketMqFormat() {
         String theirs = ExtraInfoUtil.buildExtraInfo(3, 1_700, 60_000, 0, "T", "b", 2, 5);
         PopCheck check = PopCheck.decode(theirs);
         assertEquals(3, check.startOffset());
@@ -50,14 +50,14 @@ final class PopProtocolTest {
     }
 
     @Test
-    void refusesWhatIsNoReceipt() {
+    void rejectsMalformedReceipt() {
         for (String text : List.of("", "1 2 3", "1 2 3 4 0 b 6 7 8 9", "1 x 3 4 0 b 6 7")) {
             assertThrows(MessageFormatException.class, () -> PopCheck.decode(text), text);
         }
     }
 
     @Test
-    void offsetsAreReadByThem() {
+    void rocketMqDecodesOffsets() {
         RemotingCommand response = RemotingCommand.request(0).response(0);
         PopResponseHeader.write(response, 1_700, 60_000, 0);
         PopResponseHeader.writeRest(response, 9);
@@ -81,7 +81,7 @@ final class PopProtocolTest {
     }
 
     @Test
-    void readsTheirBatchOfAcknowledgements() {
+    void decodesRocketMqBatchAck() {
         org.apache.rocketmq.remoting.protocol.body.BatchAck ack =
                 new org.apache.rocketmq.remoting.protocol.body.BatchAck();
         ack.setConsumerGroup("g");
@@ -109,7 +109,7 @@ final class PopProtocolTest {
     }
 
     @Test
-    void readsTheirQuestionsAboutQueues() {
+    void decodesRocketMqAssignmentAndModeRequests() {
         QueryAssignmentRequestBody theirs = new QueryAssignmentRequestBody();
         theirs.setTopic("T");
         theirs.setConsumerGroup("g");
@@ -136,7 +136,7 @@ final class PopProtocolTest {
     }
 
     @Test
-    void assignmentsAreReadByThem() {
+    void rocketMqDecodesAssignments() {
         byte[] ours =
                 new QueryAssignmentResponse(List.of(new MessageQueue("T", "b", -1)), true).encode();
         QueryAssignmentResponseBody theirs =

@@ -37,7 +37,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Our bytes read by RocketMQ 5.5.0's own code, and its bytes by ours. */
+/** Tests that RocketMQ 5.5.0 decodes Waystation's encodings, and vice versa. */
 class RocketMqCompatibilityTest {
 
     private static final String PROPERTIES = "KEYS\u0001k\u0002TAGS\u0001ü\u0002";
@@ -47,7 +47,7 @@ class RocketMqCompatibilityTest {
         return serialization == Serialization.JSON ? SerializeType.JSON : SerializeType.ROCKETMQ;
     }
 
-    private static RemotingCommand readByUs(
+    private static RemotingCommand decodeWithWaystation(
             org.apache.rocketmq.remoting.protocol.RemotingCommand command) {
         ByteBuffer encoded = command.encode();
         byte[] frame = new byte[encoded.remaining()];
@@ -55,10 +55,10 @@ class RocketMqCompatibilityTest {
         return FrameCodecTest.decoded(frame);
     }
 
-    private static org.apache.rocketmq.remoting.protocol.RemotingCommand readByThem(
+    private static org.apache.rocketmq.remoting.protocol.RemotingCommand decodeWithRocketMq(
             RemotingCommand command) throws RemotingCommandException {
         byte[] frame = FrameCodecTest.encoded(command);
-        // Their frame decoder has taken the length off before.
+        // RocketMQ's decoder expects the length prefix to be stripped already.
         return org.apache.rocketmq.remoting.protocol.RemotingCommand.decode(
                 ByteBuffer.wrap(frame, 4, frame.length - 4).slice());
     }
@@ -84,13 +84,13 @@ class RocketMqCompatibilityTest {
 
     @ParameterizedTest
     @EnumSource
-    void readsTheirSend(Serialization serialization) {
+    void decodesRocketMqSendRequest(Serialization serialization) {
         org.apache.rocketmq.remoting.protocol.RemotingCommand request =
                 org.apache.rocketmq.remoting.protocol.RemotingCommand.createRequestCommand(
                         310, sendHeader());
         request.setSerializeTypeCurrentRPC(theirs(serialization));
         request.setBody(BODY);
-        RemotingCommand read = readByUs(request);
+        RemotingCommand read = decodeWithWaystation(request);
         assertEquals(serialization, read.serialization());
         assertEquals(request.getOpaque(), read.opaque());
         assertEquals(request.getVersion(), read.version());
@@ -113,7 +113,7 @@ class RocketMqCompatibilityTest {
 
     @ParameterizedTest
     @EnumSource
-    void readsTheirPull(Serialization serialization) {
+    void decodesRocketMqPullRequest(Serialization serialization) {
         PullMessageRequestHeader theirs = new PullMessageRequestHeader();
         theirs.setConsumerGroup("g");
         theirs.setTopic("t");
@@ -131,7 +131,7 @@ class RocketMqCompatibilityTest {
                 org.apache.rocketmq.remoting.protocol.RemotingCommand.createRequestCommand(
                         11, theirs);
         request.setSerializeTypeCurrentRPC(theirs(serialization));
-        PullRequestHeader header = PullRequestHeader.decode(readByUs(request));
+        PullRequestHeader header = PullRequestHeader.decode(decodeWithWaystation(request));
         assertEquals("g", header.consumerGroup());
         assertEquals(3, header.queueId());
         assertEquals(Long.MAX_VALUE, header.queueOffset());
@@ -142,11 +142,11 @@ class RocketMqCompatibilityTest {
 
     @ParameterizedTest
     @EnumSource
-    void theyReadOurResponses(Serialization serialization) throws RemotingCommandException {
+    void rocketMqDecodesResponses(Serialization serialization) throws RemotingCommandException {
         RemotingCommand request = RemotingCommand.request(310, serialization).withOpaque(77);
         RemotingCommand send =
                 SendResponseHeader.write(request.response(0, "r\"\\\n"), "ID", 3, 1L << 40, "u");
-        org.apache.rocketmq.remoting.protocol.RemotingCommand read = readByThem(send);
+        org.apache.rocketmq.remoting.protocol.RemotingCommand read = decodeWithRocketMq(send);
         assertEquals(77, read.getOpaque());
         assertEquals(0, read.getCode());
         assertEquals("r\"\\\n", read.getRemark());
@@ -162,17 +162,17 @@ class RocketMqCompatibilityTest {
 
         RemotingCommand pull = PullResponseHeader.write(request.response(21), 0, 1, 2, 3);
         PullMessageResponseHeader offsets =
-                readByThem(pull.withBody(BODY))
+                decodeWithRocketMq(pull.withBody(BODY))
                         .decodeCommandCustomHeader(PullMessageResponseHeader.class);
         assertEquals(1, offsets.getNextBeginOffset());
         assertEquals(2, offsets.getMinOffset());
         assertEquals(3, offsets.getMaxOffset());
-        assertArrayEquals(BODY, readByThem(pull).getBody());
+        assertArrayEquals(BODY, decodeWithRocketMq(pull).getBody());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theyDecodeOurMessages(boolean ipv6) throws Exception {
+    void rocketMqDecodesStoredMessages(boolean ipv6) throws Exception {
         InetSocketAddress born = new InetSocketAddress(ipv6 ? "2001:db8::1" : "10.0.0.1", 4321);
         InetSocketAddress stored = new InetSocketAddress(ipv6 ? "2001:db8::2" : "10.0.0.2", 10911);
         ByteBuffer out = ByteBuffer.allocate(2000);
@@ -214,7 +214,7 @@ class RocketMqCompatibilityTest {
     }
 
     @Test
-    void weReadTheirMessages() throws Exception {
+    void decodesRocketMqStoredMessages() throws Exception {
         MessageExt theirs = new MessageExt();
         theirs.setTopic("topic");
         theirs.setBody(BODY);
@@ -237,7 +237,7 @@ class RocketMqCompatibilityTest {
     }
 
     @Test
-    void weReadTheirBatchesAndTheyOurs() throws Exception {
+    void batchesAreCompatibleInBothDirections() throws Exception {
         Message first = new Message("topic", "TagA", BODY);
         Message second = new Message("topic", "TagB", new byte[0]);
         second.setFlag(3);
@@ -264,14 +264,15 @@ class RocketMqCompatibilityTest {
     }
 
     @Test
-    void ourCodesAreTheirs() throws IllegalAccessException {
+    void codesMatchRocketMq() throws IllegalAccessException {
         Class<?> requests = org.apache.rocketmq.remoting.protocol.RequestCode.class;
         Class<?> responses = org.apache.rocketmq.remoting.protocol.ResponseCode.class;
-        assertTrue(same(RequestCode.class, requests) > 150);
-        assertTrue(same(ResponseCode.class, responses) > 60);
+        assertTrue(assertCodesMatch(RequestCode.class, requests) > 150);
+        assertTrue(assertCodesMatch(ResponseCode.class, responses) > 60);
     }
 
-    private static int same(Class<?> ours, Class<?> theirs) throws IllegalAccessException {
+    private static int assertCodesMatch(Class<?> ours, Class<?> theirs)
+            throws IllegalAccessException {
         int checked = 0;
         for (Field field : ours.getFields()) {
             if (field.getType() == int.class) {
@@ -291,7 +292,7 @@ class RocketMqCompatibilityTest {
     }
 
     @Test
-    void theirVersionOfOurNumberIsKnown() {
+    void protocolVersionIsRocketMq533() {
 
         assertEquals(
                 "V5_3_3",

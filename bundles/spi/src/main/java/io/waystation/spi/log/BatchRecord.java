@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit of writing, replicating and reading back: a header and entries, byte-identical on every
- * replica. Big-endian.
+ * The unit of writing, replication and recovery: a header followed by entries, byte-identical on
+ * every replica. Big-endian.
  *
  * <pre>
  *  0 int32  length of the record, header included
@@ -38,7 +38,8 @@ import java.util.zip.CRC32C;
  * 12        body
  * </pre>
  *
- * A view: holds no bytes of its own, and is as thread-safe as its buffer, which it never moves.
+ * An instance is a view of a buffer, whose position it never changes. It is as thread-safe as that
+ * buffer.
  */
 public final class BatchRecord {
     public static final int HEADER_LENGTH = 48;

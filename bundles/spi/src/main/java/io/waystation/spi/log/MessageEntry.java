@@ -5,8 +5,8 @@ import io.waystation.spi.Check;
 import java.nio.ByteBuffer;
 
 /**
- * Layout of the body of a {@link EntryKind#MESSAGE} entry: what the store needs to index it, then
- * the message as the RocketMQ protocol lays it out, so that answers are slices of it.
+ * Layout of the body of a {@link EntryKind#MESSAGE} entry: the fields that the store indexes,
+ * followed by the message in RocketMQ's stored format, so that responses can use slices of it.
  *
  * <pre>
  *  0 int64    queue: the topic's number in this group's log, 32 bits, and the queue's, 32 bits

@@ -38,11 +38,11 @@ public interface QuorumRecovery {
     Plan recover(Request request) throws IOException;
 
     /**
-     * The node to continue from.
+     * The parameters of a recovery on the surviving node.
      *
      * @param lost the nodes whose replicas are lost; null for all other voters
      * @param settings the node's settings, by key
-     * @param timeMs the wall clock; of two recoveries, the later one prevails
+     * @param timeMs the wall-clock time; of two recoveries, the later one takes precedence
      */
     record Request(
             NodeId self,
@@ -53,17 +53,17 @@ public interface QuorumRecovery {
             long timeMs) {}
 
     /**
-     * What a recovery keeps and what it may lose.
+     * The outcome of a recovery, including the data that may be lost.
      *
-     * @param notes sentences for the operator about the cluster as a whole
+     * @param notes cluster-wide remarks for the operator
      */
     record Plan(Set<NodeId> lost, List<GroupPlan> groups, List<String> notes) {}
 
     /**
      * The outcome for one broker group.
      *
-     * @param survivors the members whose replica the group continues from
-     * @param loss what may be lost, for the operator
+     * @param survivors the members from whose replicas the group continues
+     * @param loss a description of the possible data loss, for the operator
      */
     record GroupPlan(GroupName group, String strategy, Set<NodeId> survivors, String loss) {}
 }

@@ -1,4 +1,7 @@
-/** The contract between the launcher and the controller for work on a stopped node. */
+/**
+ * The contract between the launcher and the controller for offline quorum recovery on a stopped
+ * node.
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

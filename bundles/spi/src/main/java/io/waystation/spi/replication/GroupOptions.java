@@ -34,7 +34,7 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
     private static final String BELOW_MINIMUM = "belowMinimum";
     private static final String IN_SYNC_LAG_MS = "inSyncLagMs";
 
-    /** What a master does when too few replicas are in sync. */
+    /** The behavior of a master when too few replicas are in sync. */
     public enum BelowMinimum {
         /** Rejects writes. */
         REFUSE,
@@ -47,7 +47,7 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
         Check.input(inSyncLagMs >= 1, "inSyncLagMs is %s: must be at least 1", inSyncLagMs);
     }
 
-    /** By name, as settings and the configuration document write them. */
+    /** Returns the options by name, in the form used in settings and the configuration document. */
     public Map<String, String> asMap() {
         return Map.of(
                 MIN_IN_SYNC, Integer.toString(minInSync),

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The broker's service for this node's quarantine: log tails and replaced stores, which are read
- * like tails. Thread-safe; methods block on disk reads, and throw {@link
+ * The broker's service for this node's quarantine, which holds truncated log tails and replaced
+ * stores. Both are read in the same way. Thread-safe; methods block on disk reads, and throw {@link
  * io.waystation.spi.WaystationException} ({@code ERROR}) for a corrupt or unreadable file.
  */
 @ProviderType
@@ -30,7 +30,7 @@ public interface GroupQuarantines {
      */
     boolean read(String id, Predicate<KeptMessage> messages);
 
-    /** As {@link #read(String, Predicate)}, beginning with the message that has this number. */
+    /** Reads like {@link #read(String, Predicate)}, but skips the first {@code from} messages. */
     default boolean read(String id, long from, Predicate<KeptMessage> messages) {
         long[] number = {0};
         return read(id, message -> number[0]++ < from || messages.test(message));
@@ -44,15 +44,18 @@ public interface GroupQuarantines {
     boolean remove(String id);
 
     /**
-     * As {@link #read}, for the encoded envelopes of the JMS messages that were committed in the
-     * tail. An envelope with a {@code BODY_LENGTH} is incomplete. The tail's uncommitted sends
+     * Reads the encoded envelopes of the JMS messages that were committed in a tail, like {@link
+     * #read}. An envelope with a {@code BODY_LENGTH} is incomplete. The tail's uncommitted sends
      * follow last, marked with a {@code TRANSACTION}.
      */
     default boolean readJms(String id, Predicate<byte[]> envelopes) {
         return group(id).isPresent();
     }
 
-    /** Returns what a complete read of an entry has skipped, in English; empty if nothing. */
+    /**
+     * Returns an English description of the data that a complete read of an entry skipped; empty if
+     * nothing was skipped.
+     */
     default String omission(String id) {
         return "";
     }

@@ -9,11 +9,14 @@ import java.nio.ByteBuffer;
  *
  * @param term the term in which it was written
  * @param message in RocketMQ's stored format
- * @param dueMs from when it can be republished (a half message as a half message), in epoch ms, or
- *     {@link #NEVER}
+ * @param dueMs the earliest time at which it can be republished, in epoch ms, or {@link #NEVER}. A
+ *     half message is republished as a half message
  */
 public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) {
-    /** It was rolled back or recalled, repeats another entry, or is known to the new master. */
+    /**
+     * The due time of a message that must not be republished: it was rolled back or recalled,
+     * duplicates another entry, or exists on the new master.
+     */
     public static final long NEVER = Long.MAX_VALUE;
 
     /** Creates a message that can be republished only if it is an ordinary one. */
@@ -21,7 +24,7 @@ public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) 
         this(kind, term, message, kind == Kind.SENT ? 0 : NEVER);
     }
 
-    /** How it came into the log. */
+    /** The way in which the message entered the log. */
     public enum Kind {
         /** An ordinary message. */
         SENT,

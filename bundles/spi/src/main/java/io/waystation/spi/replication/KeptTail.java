@@ -34,7 +34,7 @@ public record KeptTail(
         long bytes,
         String cause,
         String detail) {
-    /** The cause of a tail. */
+    /** The {@code cause} of an entry that is a truncated log tail. */
     public static final String TRUNCATED = "truncated";
 
     /** The message count of an entry that is unreadable or still being counted. */
@@ -44,7 +44,7 @@ public record KeptTail(
         topics = List.copyOf(topics);
     }
 
-    /** Describes a readable tail. */
+    /** Creates the entry for a readable, truncated log tail. */
     public KeptTail(
             String id,
             GroupName group,

@@ -22,8 +22,8 @@ public interface Quarantine {
     void keep(Term term, Iterable<LogFrame> tail);
 
     /**
-     * As {@link #keep}, for a tail that is proven to be neither committed nor acknowledged by any
-     * master. It raises no alarm.
+     * Stores a tail like {@link #keep}, but raises no alarm. Use it for a tail that is proven to be
+     * neither committed nor acknowledged by any master.
      */
     default void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
         keep(term, tail);

@@ -5,15 +5,15 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 
 /** The alarms that any strategy raises about elections among restarted replicas. */
 public final class RecoveryAlarms {
-    /** Kind of {@link #electedWithout}; its subject is the missing node. */
+    /** The kind of the {@link #electedWithout} alarm, whose subject is the missing node. */
     public static final String ELECTED_WITHOUT = "ELECTED_WITHOUT_REPLICA";
 
-    /** Kind of {@link #ahead}; its subject is the node with the records. */
+    /** The kind of the {@link #ahead} alarm, whose subject is the node with the extra records. */
     public static final String AHEAD = "REPLICA_AHEAD";
 
     private RecoveryAlarms() {}
 
-    /** Returns the alarm for a replica that an election has waited for in vain. */
+    /** Returns the alarm for an election that timed out waiting for a replica. */
     public static ReplicaAlarm electedWithout(NodeId missing) {
         return new ReplicaAlarm(
                 ELECTED_WITHOUT,

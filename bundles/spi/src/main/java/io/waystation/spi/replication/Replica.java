@@ -43,17 +43,18 @@ public interface Replica extends AutoCloseable {
      * @throws io.waystation.spi.WaystationException {@code RETRY} if writes are refused
      */
     default void checkWritable(Term term) {
-        // For strategies whose committed records always have the promised durability.
+        // By default, committed records always have the promised durability, so there is nothing to
+        // check.
     }
 
-    /** A message from the same group's replica on another node. */
+    /** Handles a message from this group's replica on another node. */
     void receive(NodeId from, ByteBuffer message);
 
     /**
      * Reports a lost connection. Messages in flight on it are lost; none arrives after this call.
      */
     default void disconnected(NodeId peer) {
-        // For a strategy that needs no sign of it.
+        // By default, lost connections are ignored.
     }
 
     /**

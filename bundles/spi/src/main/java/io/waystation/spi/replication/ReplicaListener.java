@@ -30,13 +30,13 @@ public interface ReplicaListener {
      * Fails the requests in flight with a retryable error, because their guarantee cannot be met.
      * Their records stay in the log and may still commit. Master only.
      *
-     * @param why the error text for clients
+     * @param reason the error text for clients
      */
-    void onDoubt(String why);
+    void onDoubt(String reason);
 
     /**
-     * This replica is master. Its whole log is committed under this term, and {@link #onCommitted}
-     * was called for all of it.
+     * Reports that this replica is master. Its entire log must be committed under this term and
+     * reported through {@link #onCommitted} first.
      */
     void onMaster(Term term);
 
@@ -73,7 +73,10 @@ public interface ReplicaListener {
     /** Reports a fatal error, which stops the group on this node. */
     void onFailure(WaystationException cause);
 
-    /** Returns where the strategy raises alarms. They are cleared when the replica is closed. */
+    /**
+     * Returns the interface through which the strategy raises alarms. They are cleared when the
+     * replica is closed.
+     */
     default ReplicaAlarms alarms() {
         return ReplicaAlarms.NONE;
     }

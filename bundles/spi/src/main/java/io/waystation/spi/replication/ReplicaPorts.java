@@ -5,7 +5,7 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.mastership.Mastership;
 
 /**
- * A replica's access to the rest of the cluster.
+ * The services through which a replica communicates with the rest of the cluster.
  *
  * @param options this node's settings for the group; the controller's options override them
  * @param transport connects to the group's other replicas
@@ -17,7 +17,7 @@ public record ReplicaPorts(
         Mastership mastership,
         Quarantine quarantine) {
 
-    /** The ports of a standalone group. */
+    /** The services of a standalone group, which has no peers and no controller. */
     public static final ReplicaPorts ALONE =
             new ReplicaPorts(
                     GroupOptions.DEFAULT,

@@ -12,7 +12,10 @@ public interface ReplicationStrategy {
      */
     String name();
 
-    /** Whether its replicas elect their master themselves, and do not ask the controller. */
+    /**
+     * Returns whether this strategy's replicas elect their own master instead of using the
+     * controller.
+     */
     default boolean isSelfElected() {
         return false;
     }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 /**
  * The number of zones that must store a record before it is acknowledged. Immutable.
  *
- * @param minZones at least 1, which means that zones are ignored
- * @param belowMinZones what a master does while fewer zones are in sync
+ * @param minZones at least 1; with 1, zones are ignored
+ * @param belowMinZones the master's behavior while fewer zones are in sync
  * @param zones the zone of each node; a node without an entry counts for no zone
  */
 public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, String> zones) {

@@ -10,18 +10,22 @@ import java.util.Locale;
  * names are case-insensitive. Thread-safe and non-blocking.
  */
 public final class ClientZones {
-    private final String otherwise;
+    private final String defaultZone;
     private final ClientNetworks networks;
 
     /**
-     * @param otherwise the default zone
+     * Creates a zone resolver.
+     *
+     * @param defaultZone the default zone
      */
-    public ClientZones(String otherwise, ClientNetworks networks) {
-        this.otherwise = canonical(otherwise);
+    public ClientZones(String defaultZone, ClientNetworks networks) {
+        this.defaultZone = canonical(defaultZone);
         this.networks = networks;
     }
 
     /**
+     * Returns the canonical zone of a client.
+     *
      * @param declared the zone that the client declares; may be null or blank
      */
     public String of(@Nullable String declared, InetAddress address) {
@@ -29,7 +33,7 @@ public final class ClientZones {
             return canonical(declared);
         }
         String zone = networks.now().zoneOf(address);
-        return zone == null ? otherwise : zone;
+        return zone == null ? defaultZone : zone;
     }
 
     /** Returns the current mapping of addresses to zones. */
@@ -37,7 +41,7 @@ public final class ClientZones {
         return networks.now();
     }
 
-    /** The form of a zone's name in which two can be compared. */
+    /** Returns the canonical, comparable form of a zone name. */
     public static String canonical(String zone) {
         return zone.strip().toLowerCase(Locale.ROOT);
     }

@@ -17,7 +17,7 @@ import java.util.Set;
 @ProviderType
 public interface RouteRegistry {
 
-    /** Publishes a replica of a group, or that something about it changed. */
+    /** Publishes a new or changed replica of a group. */
     void publish(BrokerRoute route);
 
     /**
@@ -30,7 +30,7 @@ public interface RouteRegistry {
     /** Withdraws deleted topics of a group. */
     void withdrawTopics(GroupName group, Term term, Collection<String> topics);
 
-    /** Publishes that a replica stops. */
+    /** Withdraws the route of a replica that is stopping. */
     void withdraw(GroupName group, NodeId node, Term term);
 
     /**
@@ -39,25 +39,25 @@ public interface RouteRegistry {
      */
     Collection<BrokerRoute> replicas(GroupName group);
 
-    /** A topic's queues in each group that clients can reach, in the order of the groups' names. */
+    /** Returns a topic's queues in each group that clients can reach, ordered by group name. */
     Map<GroupName, TopicRoute> queues(String topic);
 
     /**
-     * The topics that are {@linkplain TopicRoute#isLocalFirst local first} in any group of the
-     * cluster; immutable, and the same object until that changes.
+     * Returns the topics that are {@linkplain TopicRoute#isLocalFirst local-first} in any group.
+     * The set is immutable, and the same instance is returned until the topics change.
      */
     Set<String> localFirstTopics();
 
     /**
-     * The topics that are {@linkplain TopicRoute#isAutomatic automatic} in a group that clients can
-     * reach, by name, with their queues in one such group; immutable, and the same object until
-     * that changes.
+     * Returns the {@linkplain TopicRoute#isAutomatic auto-created} topics of reachable groups by
+     * name, each with its queues in one such group. The map is immutable, and the same instance is
+     * returned until the topics change.
      */
     Map<String, TopicRoute> automaticTopics();
 
     /**
      * Reports whether this node's site is isolated. Its name server then disconnects clients that
-     * ask for a route, so that they try another.
+     * request a route, so that they try another name server.
      */
     default void setIsolated(boolean isIsolated) {}
 }

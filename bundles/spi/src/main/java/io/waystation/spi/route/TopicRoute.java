@@ -3,10 +3,10 @@ package io.waystation.spi.route;
 /**
  * A topic's queues in one group.
  *
- * @param readQueues how many queues consumers see, 0 to 65535
- * @param writeQueues how many queues producers see, 0 to 65535
- * @param permissions as RocketMQ has them: 4 read, 2 write, 1 may be inherited by topics made on
- *     first send; and {@link #LOCAL_FIRST}, {@link #AUTOMATIC}
+ * @param readQueues the number of queues that consumers see, 0 to 65535
+ * @param writeQueues the number of queues that producers see, 0 to 65535
+ * @param permissions RocketMQ's permission bits (4 read, 2 write, 1 inheritable by auto-created
+ *     topics), plus {@link #LOCAL_FIRST} and {@link #AUTOMATIC}
  * @param systemFlag RocketMQ's topicSysFlag
  */
 public record TopicRoute(

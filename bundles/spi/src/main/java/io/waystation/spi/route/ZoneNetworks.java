@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Which addresses of clients belong to which zone. Immutable. */
+/** The mapping of client addresses to zones. Immutable. */
 public final class ZoneNetworks {
     public static final ZoneNetworks NONE = new ZoneNetworks(List.of());
 
-    /** The smallest first. */
+    /** The networks, longest prefix first. */
     private final List<Network> networks;
 
     private record Network(String zone, InetAddress address, int bits) {
@@ -37,15 +37,17 @@ public final class ZoneNetworks {
             }
         }
 
-        boolean holds(byte[] other) {
+        boolean contains(byte[] other) {
             byte[] own = address.getAddress();
             if (other.length != own.length) {
                 return false;
             }
-            int whole = bits / Byte.SIZE;
-            int rest = bits % Byte.SIZE;
-            return Arrays.equals(own, 0, whole, other, 0, whole)
-                    && (rest == 0 || (own[whole] ^ other[whole]) >> (Byte.SIZE - rest) == 0);
+            int fullBytes = bits / Byte.SIZE;
+            int remainingBits = bits % Byte.SIZE;
+            return Arrays.equals(own, 0, fullBytes, other, 0, fullBytes)
+                    && (remainingBits == 0
+                            || (own[fullBytes] ^ other[fullBytes]) >> (Byte.SIZE - remainingBits)
+                                    == 0);
         }
     }
 
@@ -54,6 +56,8 @@ public final class ZoneNetworks {
     }
 
     /**
+     * Parses a list of networks.
+     *
      * @param networks each as {@code zone@address/bits}; the longest matching prefix wins, then the
      *     first
      * @throws WaystationException ({@code ERROR}) if an entry is malformed
@@ -73,7 +77,7 @@ public final class ZoneNetworks {
         }
         byte[] bytes = address.getAddress();
         for (Network network : networks) {
-            if (network.holds(bytes)) {
+            if (network.contains(bytes)) {
                 return network.zone();
             }
         }

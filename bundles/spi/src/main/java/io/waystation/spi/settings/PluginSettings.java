@@ -20,7 +20,9 @@ import java.util.stream.Stream;
  */
 public final class PluginSettings {
 
-    /** Followed by the plugin's name, the PID of its configuration. */
+    /**
+     * The prefix that, followed by a plugin's name, forms the PID of the plugin's configuration.
+     */
     public static final String PID_PREFIX = "io.waystation.plugin.";
 
     private static final Pattern KEY = Pattern.compile("plugin\\.([\\w-]+)\\..+");

@@ -1,6 +1,6 @@
 package io.waystation.spi.settings;
 
-/** What a setting applies to, which determines where its value is stored. */
+/** The scope of a setting, which determines where its value is stored. */
 public enum Scope {
     /** One node. Stored in {@code etc/waystation.properties} and applied at the next start. */
     NODE,

@@ -16,7 +16,9 @@ public record Setting(
         Scope scope, String key, ValueType type, String defaultText, String description) {
 
     /**
-     * @throws IllegalArgumentException if the default is not a valid value
+     * Validates the default value.
+     *
+     * @throws IllegalArgumentException if the default is invalid
      */
     public Setting {
         if (scope == Scope.NODE || !defaultText.isEmpty()) {

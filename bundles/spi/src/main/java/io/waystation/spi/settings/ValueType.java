@@ -81,7 +81,7 @@ public interface ValueType {
         }
     }
 
-    /** One of a few words. */
+    /** One word from a fixed list. */
     record Choice(List<String> words) implements ValueType {
         @Override
         public Object parse(String text) {
@@ -97,7 +97,7 @@ public interface ValueType {
         }
     }
 
-    /** Some of a few words, each at most once, at least one; the value is a {@code String[]}. */
+    /** One or more distinct words from a fixed list; the value is a {@code String[]}. */
     record Words(List<String> words) implements ValueType {
         @Override
         public Object parse(String text) {
@@ -174,7 +174,9 @@ public interface ValueType {
         }
     }
 
-    /** A host name or IP address, not resolved; {@code optional} allows none. */
+    /**
+     * A host name or IP address, which is not resolved. It may be empty if {@code optional} is set.
+     */
     record Host(boolean optional) implements ValueType {
         private static final Pattern HOST =
                 Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?");

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The procedures of a link, as an OSGi service for the console and the HTTP API. They work on any
- * node of either site and block until they are done. Repeating a completed switchover or failover
- * changes nothing.
+ * The operations of a disaster-recovery link, as an OSGi service for the console and the HTTP API.
+ * They work on any node of either site and block until they are done. Repeating a completed
+ * switchover or failover changes nothing.
  */
 @ConsumerType
 public interface DisasterRecovery {
     /**
-     * How far a mirror is behind. Each figure is -1 if it is unknown.
+     * The replication lag of a mirror. Each figure is -1 if it is unknown.
      *
-     * @param millis age of the oldest record that the mirror lacks, on the primary's clock
+     * @param millis the age of the oldest record that the mirror lacks, by the primary's clock
      */
     record Lag(long messages, long bytes, long millis) {
         /** The lag of a mirror that cannot be compared with its primary. */
@@ -71,10 +71,11 @@ public interface DisasterRecovery {
             List<String> masterOf) {}
 
     /**
-     * What a failover would keep and lose.
+     * The expected outcome of a failover.
      *
-     * @param position up to which the site has the log; -1 if it is unknown
-     * @param lostMessages that only the other site had at the last contact; -1 if it is unknown
+     * @param position the end of the site's copy of the log; -1 if it is unknown
+     * @param lostMessages the number of messages that only the other site had at the last contact;
+     *     -1 if it is unknown
      * @param detail complete sentences for the operator
      */
     record FailoverPreview(

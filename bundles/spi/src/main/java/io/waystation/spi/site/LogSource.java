@@ -14,11 +14,11 @@ import java.util.Optional;
 public interface LogSource {
     /** How a mirror's log relates to this one. */
     enum Match {
-        /** It is a prefix of this log. */
+        /** The mirror's log is a prefix of this log. */
         PREFIX,
-        /** The records that it needs are not available: it needs a snapshot. */
+        /** The records that the mirror needs are not available, so it needs a snapshot. */
         UNAVAILABLE,
-        /** It ends in a record that this log does not contain. */
+        /** The mirror's log ends in a record that this log does not contain. */
         DIVERGED
     }
 
@@ -63,7 +63,10 @@ public interface LogSource {
     /** Computes the digest; fails with {@code RETRY} if the log grows meanwhile. */
     Digest digest();
 
-    /** Keeps retention from deleting what follows a point, unless the disk is short of space. */
+    /**
+     * Prevents retention from deleting the records after a point, unless the disk is short of
+     * space.
+     */
     void retain(LogPoint after);
 
     /** Writes a snapshot of the store, replacing the previous one, and returns its directory. */

@@ -25,7 +25,7 @@ public interface MirrorSeed {
     }
 
     /**
-     * How far the latest replacement has come.
+     * The progress of the latest replacement.
      *
      * @param snapshotId as given to {@link #stage}
      */
@@ -37,7 +37,7 @@ public interface MirrorSeed {
     /** Returns the directory that receives the files of the snapshot. */
     Path directory();
 
-    /** Quarantines what only this site has, and empties {@link #directory}. */
+    /** Quarantines the records that only this site has, and empties {@link #directory}. */
     void begin();
 
     /** Declares the files complete, and fsyncs them. */

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Controls what a replica may write. No method blocks. Those that return a future work only on the
- * master of a site and complete when their records are committed there. After a failure the records
- * may still commit: check {@link SiteGroup#status}.
+ * Controls a replica's permission to write. No method blocks. Methods that return a future work
+ * only on the master of a site, and complete when their records are committed there. After a
+ * failure the records may still commit: check {@link SiteGroup#status}.
  */
 @ProviderType
 public interface SiteAuthority {
@@ -30,12 +30,12 @@ public interface SiteAuthority {
     }
 
     /**
-     * Describes an epoch that a site starts without the consent of the other.
+     * The parameters of an epoch that a site starts without the consent of the other site.
      *
-     * @param epoch number of this site's current epoch; the promotion fails in any other
-     * @param logId of the log; used only if it has never been linked
-     * @param nextEpoch number of the new epoch, above all that either site may have had
-     * @param knownPosition where the other site's log was last seen to end; 0 if that is unknown
+     * @param epoch the number of this site's current epoch; the promotion fails in any other
+     * @param logId the id to give the log; used only if it has never been linked
+     * @param nextEpoch the number of the new epoch, above any that either site may have used
+     * @param knownPosition the last known end of the other site's log; 0 if it is unknown
      */
     record Promotion(int epoch, long logId, int nextEpoch, long knownPosition) {}
 

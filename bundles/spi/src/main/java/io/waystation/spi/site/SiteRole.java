@@ -6,7 +6,7 @@ public enum SiteRole {
     UNLINKED,
     /** Accepts writes. */
     PRIMARY,
-    /** Was the primary, and has learned that the other site has a later epoch. */
+    /** The site was the primary, and has detected that the other site has a later epoch. */
     FENCED,
     /** Accepts only the primary's records. */
     MIRROR,

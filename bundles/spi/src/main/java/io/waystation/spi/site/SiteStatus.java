@@ -3,11 +3,11 @@ package io.waystation.spi.site;
 /**
  * The state of one open replica.
  *
- * @param committed end of what this replica has applied
+ * @param committed the end of the records that this replica has applied
  * @param isMaster whether it is the master within its site
- * @param obstacle why it would refuse writes as master; empty if it would accept them
+ * @param obstacle the reason why it would refuse writes as master; empty if it would accept them
  * @param address {@code host:port} for clients
- * @param featureLevel of its cluster
+ * @param featureLevel the feature level of its cluster
  */
 public record SiteStatus(
         SiteRole role,

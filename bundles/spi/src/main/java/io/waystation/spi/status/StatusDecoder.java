@@ -66,7 +66,10 @@ record StatusDecoder(Map<String, String> table) {
                 .toList();
     }
 
-    /** The key is {@code topic@zone}; client ids and alarm subjects can contain that sign too. */
+    /**
+     * Returns whether a key has the form {@code topic@zone}. Client ids and alarm subjects are
+     * excluded, since they can contain the same separator.
+     */
     private static boolean isZoneCount(String key) {
         return key.indexOf('@') > 0 && !key.startsWith(CLIENT) && !key.startsWith(PREFIX);
     }
@@ -87,7 +90,10 @@ record StatusDecoder(Map<String, String> table) {
         return value.isEmpty() ? ifAbsent : Long.parseLong(value);
     }
 
-    /** A rate has one number for each window; the first is the shortest. */
+    /**
+     * Returns the first number of a value. A rate has one number per time window, shortest window
+     * first.
+     */
     private double first(String key) {
         String value = table.getOrDefault(key, "").strip();
         return value.isEmpty() ? 0 : Double.parseDouble(value.split(" ", -1)[0]);

@@ -15,14 +15,14 @@ public interface BackupArchive {
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if there is none, or one is
      *     incomplete
      */
-    List<StoredBackup> in(Path folder);
+    List<StoredBackup> in(Path directory);
 
     /**
      * Verifies the checksum of every file, then reads every message.
      *
-     * @param folder the backup's directory
+     * @param directory the backup's directory
      * @return the message count
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) naming each corrupt file
      */
-    long verify(Path folder, BackupProgress progress);
+    long verify(Path directory, BackupProgress progress);
 }

@@ -17,15 +17,16 @@ public interface GroupBackups {
     Map<GroupName, String> strategies();
 
     /**
-     * As {@link GroupStore#backup}, of one of {@link #strategies}.
+     * Backs up one of the groups in {@link #strategies}, as {@link GroupStore#backup} describes.
      *
-     * @throws io.waystation.spi.WaystationException ({@code RETRY}) also while the group is not
+     * @throws io.waystation.spi.WaystationException also ({@code RETRY}) while the group is not
      *     open
      */
-    BackupSummary backup(GroupName group, Path folder, BackupProgress progress);
+    BackupSummary backup(GroupName group, Path directory, BackupProgress progress);
 
     /** Writes an incremental backup, given the directory of an earlier backup of the group. */
-    default BackupSummary backup(GroupName group, Path folder, Path base, BackupProgress progress) {
-        return backup(group, folder, progress);
+    default BackupSummary backup(
+            GroupName group, Path directory, Path base, BackupProgress progress) {
+        return backup(group, directory, progress);
     }
 }

@@ -11,20 +11,23 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What one replica keeps of its group: the log, the messages indexed from its committed part, and
- * the state derived from that part. One process owns a store; opening it twice fails.
+ * The storage of one replica: the log, the message indexes over its committed part, and the state
+ * derived from that part. One process owns a store; opening it twice fails.
  *
- * <p>{@code apply} and {@code trim} are for the group's executor; everything else is thread-safe.
+ * <p>{@code apply} and {@code trim} must be called on the group's executor; all other methods are
+ * thread-safe.
  *
- * <p>After opening, state and messages are complete up to {@link #appliedIndex}; the owner reads
- * the frames behind it from the log and applies those that its strategy calls committed.
+ * <p>After opening, the state and indexes are complete up to {@link #appliedIndex}. The owner reads
+ * the later frames from the log, and applies those that its strategy reports as committed.
  */
 @ProviderType
 public interface GroupStore extends AutoCloseable {
 
     MessageLog log();
 
-    /** The index of the last frame whose effects state and messages hold. */
+    /**
+     * Returns the index of the last frame that is reflected in the state and the message indexes.
+     */
     long appliedIndex();
 
     /**
@@ -71,7 +74,7 @@ public interface GroupStore extends AutoCloseable {
      *
      * @throws StoreDamagedException if the store is damaged
      */
-    void snapshot(Path folder);
+    void snapshot(Path directory);
 
     /**
      * Writes a self-contained backup to an empty or new directory while reads and writes continue.
@@ -81,7 +84,7 @@ public interface GroupStore extends AutoCloseable {
      * @throws WaystationException ({@code ERROR}) if the directory is not empty, full or
      *     unwritable; partial output is removed
      */
-    BackupSummary backup(Path folder, BackupOrigin origin, BackupProgress progress);
+    BackupSummary backup(Path directory, BackupOrigin origin, BackupProgress progress);
 
     /**
      * Writes a backup that shares unchanged files with an earlier one instead of copying them.
@@ -90,8 +93,8 @@ public interface GroupStore extends AutoCloseable {
      * @param base directory of an earlier backup of this store
      */
     default BackupSummary backup(
-            Path folder, Path base, BackupOrigin origin, BackupProgress progress) {
-        return backup(folder, origin, progress);
+            Path directory, Path base, BackupOrigin origin, BackupProgress progress) {
+        return backup(directory, origin, progress);
     }
 
     /** Starts a pass over the checksums of the data that is stored now. */
@@ -112,7 +115,7 @@ public interface GroupStore extends AutoCloseable {
      * verifying more data, so that closing need not wait for them. Does not block.
      */
     default void cancelVerification() {
-        // For a store that verifies nothing.
+        // The default store verifies nothing, so there is nothing to cancel.
     }
 
     /** Flushes and closes the store. */

@@ -7,7 +7,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
 
-/** Opens the stores of a node: the service of the storage bundle. Thread-safe. */
+/** The storage bundle's service for opening a node's stores. Thread-safe. */
 @ProviderType
 public interface GroupStoreProvider {
 
@@ -18,13 +18,13 @@ public interface GroupStoreProvider {
      *     cannot be read
      * @throws StoreDamagedException if a file that it needs is missing or damaged
      */
-    GroupStore open(GroupName group, Path folder);
+    GroupStore open(GroupName group, Path directory);
 
     /**
      * Opens a store whose log fsyncs before it reports an append as durable, whatever the node's
      * flush setting is. A provider with a weaker flush mode must override this.
      */
-    default GroupStore openWithFsync(GroupName group, Path folder) {
-        return open(group, folder);
+    default GroupStore openWithFsync(GroupName group, Path directory) {
+        return open(group, directory);
     }
 }

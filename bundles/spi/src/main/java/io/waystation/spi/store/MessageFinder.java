@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** Finds applied messages other than by queue. Thread-safe; may read from the disk. */
+/** Looks up applied messages by position, key and time. Thread-safe; may read from the disk. */
 @ProviderType
 public interface MessageFinder {
 
@@ -35,21 +35,20 @@ public interface MessageFinder {
     void byKey(long keyHash, long fromMs, long toMs, LongPredicate position);
 
     /**
-     * Store time of the oldest message that can be read, in ms since 1970, or -1 when there is
-     * none.
+     * Returns the store time of the oldest readable message in epoch ms, or -1 if there is none.
      */
     long earliestStoreTimeMs();
 
     /**
-     * Where a retention by time would trim: the position of the first record stored at or after a
-     * time that can still be read; the applied position when there is none.
+     * Returns the trim position for time-based retention: the position of the first readable record
+     * stored at or after the given time, or the applied position if there is none.
      */
     long positionAt(long timeMs);
 
     /**
-     * Where a retention by size would trim: the lowest position such that the messages from there
-     * on take at most so many bytes on the disk. Space is freed in large pieces: what is returned
-     * is the start of one, and the newest is always kept.
+     * Returns the trim position for size-based retention: the lowest position from which the
+     * remaining messages occupy at most {@code bytesMax} on disk. Space is freed in whole segments,
+     * so the result is the start of a segment, and the newest segment is always kept.
      */
     long positionKeeping(long bytesMax);
 

@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 public interface MessageSink {
 
     /**
+     * Receives one message.
+     *
      * @param offset the message's offset in its queue
      * @param message the stored message, checksum verified; valid only during the call
-     * @return false to skip it, so that it does not count towards the limits
+     * @return false to skip the message, so that it does not count towards the limits
      */
     boolean accept(long offset, ByteBuffer message);
 }

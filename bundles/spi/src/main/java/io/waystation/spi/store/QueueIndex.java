@@ -12,13 +12,17 @@ import java.util.function.IntPredicate;
 @ProviderType
 public interface QueueIndex {
 
-    /** Offset of the first message that is not trimmed; {@link #nextOffset} when there is none. */
+    /**
+     * Returns the offset of the first untrimmed message, or {@link #nextOffset} if there is none.
+     */
     long minOffset();
 
-    /** The offset that the next message will get. Does not block. */
+    /** Returns the offset that the next message will get. Does not block. */
     long nextOffset();
 
-    /** Whether a read from this offset needs no disk. Does not block. */
+    /**
+     * Returns whether a read from this offset can be served without disk access. Does not block.
+     */
     boolean isInMemory(long offset);
 
     /**
@@ -30,8 +34,8 @@ public interface QueueIndex {
     QueueRead read(long offset, Limits limits, IntPredicate tags, MessageSink sink);
 
     /**
-     * The first offset whose message was stored at or after a time; {@link #nextOffset} when there
-     * is none.
+     * Returns the offset of the first message stored at or after a time, or {@link #nextOffset} if
+     * there is none.
      */
     long offsetAt(long timeMs);
 
@@ -66,8 +70,8 @@ public interface QueueIndex {
                 high = middle;
             }
         }
-        Hole hole = holeFrom(low);
-        return hole != null && hole.start() <= low ? hole.end() : low;
+        Hole gap = holeFrom(low);
+        return gap != null && gap.start() <= low ? gap.end() : low;
     }
 
     /**
@@ -78,16 +82,16 @@ public interface QueueIndex {
     /** Returns how many offsets from this one on are in gaps. */
     default long holesFrom(long offset) {
         long count = 0;
-        for (Hole hole = holeFrom(offset); hole != null; hole = holeFrom(hole.end())) {
-            count += hole.end() - Math.max(offset, hole.start());
+        for (Hole gap = holeFrom(offset); gap != null; gap = holeFrom(gap.end())) {
+            count += gap.end() - Math.max(offset, gap.start());
         }
         return count;
     }
 
     /** Returns the previous offset, skipping a gap. */
     default long before(long offset) {
-        Hole hole = holeFrom(offset - 1);
-        return (hole == null || hole.start() >= offset ? offset : hole.start()) - 1;
+        Hole gap = holeFrom(offset - 1);
+        return (gap == null || gap.start() >= offset ? offset : gap.start()) - 1;
     }
 
     /**

@@ -20,6 +20,8 @@ public final class StateChanges {
     @FunctionalInterface
     public interface Visitor {
         /**
+         * Visits one change.
+         *
          * @param value null for a deletion
          * @param isNew whether the key was {@linkplain #putNew declared new}
          */
@@ -27,7 +29,9 @@ public final class StateChanges {
     }
 
     /**
-     * @param key 1 to 400 bytes; the array is kept, as is the value's
+     * Sets the value of a key. Neither array is copied.
+     *
+     * @param key 1 to 400 bytes
      */
     public void put(byte[] key, byte[] value) {
         keys.add(key);

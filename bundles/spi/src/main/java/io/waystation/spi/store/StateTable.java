@@ -20,9 +20,7 @@ public interface StateTable {
     @FunctionalInterface
     @ConsumerType
     interface Visitor {
-        /**
-         * @return false to stop
-         */
+        /** Visits one entry, and returns false to stop the scan. */
         boolean visit(byte[] key, byte[] value);
     }
 }

@@ -3,8 +3,8 @@ package io.waystation.spi.store;
 import io.waystation.spi.WaystationException;
 
 /**
- * A file of a store is missing or does not hold what was written. Repeating the operation does not
- * help, but another replica or a backup may have the data. The message names the file.
+ * Signals that a store file is missing or corrupt. Retrying does not help, but another replica or a
+ * backup may have the data. The message names the file.
  */
 public final class StoreDamagedException extends WaystationException {
     private static final long serialVersionUID = 1;

@@ -1,4 +1,6 @@
-/** A group's store: its log, what is indexed from it, and the state that is derived from it. */
+/**
+ * The storage interfaces of a broker group: message indexes, derived state, scrubbing and backups.
+ */
 @Export
 @Version("0.1.0")
 @NullMarked

@@ -30,7 +30,10 @@ public record CertificateIssuer(Path workDirectory) {
     private static final String SIGNER = "signer";
     private static final String ISSUED = "issued";
 
-    /** Required by keytool; it is the directory's permissions that protect the temporary store. */
+    /**
+     * The password that keytool requires. The directory's permissions, not this password, protect
+     * the temporary store.
+     */
     private static final String PASSWORD = "temporary";
 
     /** Creates a self-signed certificate authority. */
@@ -117,7 +120,7 @@ public record CertificateIssuer(Path workDirectory) {
                         "-groupname",
                         "secp256r1"));
         command.addAll(List.of("-dname", "CN=" + name.replaceAll("[,+=\"<>#;\\\\]", "\\\\$0")));
-        // Backdated for clients whose clocks are behind.
+        // The certificate is backdated by one day for clients whose clocks are behind.
         command.addAll(List.of("-startdate", "-1d", "-validity", Integer.toString(days + 1)));
         command.addAll(
                 List.of(
@@ -132,14 +135,15 @@ public record CertificateIssuer(Path workDirectory) {
 
     private static void run(List<String> command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        // These options are meant for the node: an agent would find its port in use.
+        // Do not pass the node's JVM options to keytool: a Java agent would find its port in use.
         builder.environment()
                 .keySet()
                 .removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         Process keytool = builder.start();
         try {
             keytool.getOutputStream().close();
-            // Its few lines of output fit into the pipe.
+            // Waiting before reading is safe, because keytool's short output fits into the pipe
+            // buffer.
             Check.input(
                     keytool.waitFor(TIMEOUT_S, TimeUnit.SECONDS),
                     "Cannot create a certificate: keytool did not finish in %s s",

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
-/** The TLS service outside a node. */
+/** The always-disabled TLS service that is used outside a node, as in unit tests. */
 enum DisabledTls implements NodeTls {
     INSTANCE;
 

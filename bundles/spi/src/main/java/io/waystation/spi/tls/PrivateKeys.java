@@ -102,8 +102,8 @@ final class PrivateKeys {
     }
 
     /**
-     * The JDK reads only PKCS #8: a PKCS #1 or SEC 1 key behind its public key's algorithm
-     * identifier.
+     * Wraps a PKCS #1 or SEC 1 key as PKCS #8, the only format that the JDK reads, using the public
+     * key's algorithm identifier.
      */
     private static byte[] toPkcs8(byte[] bare, PublicKey publicKey) {
         byte[] info = publicKey.getEncoded();

@@ -20,7 +20,10 @@ import javax.net.ssl.X509ExtendedKeyManager;
 final class RotatingKeys extends X509ExtendedKeyManager {
     private final Supplier<Optional<TlsIdentity>> current;
 
-    /** A handshake fetches key and chain separately, so the previous identity stays available. */
+    /**
+     * The current and previous identities by alias. A handshake fetches key and chain separately,
+     * so the previous identity must stay available.
+     */
     private final Map<String, TlsIdentity> byAlias = new HashMap<>();
 
     private long generation;

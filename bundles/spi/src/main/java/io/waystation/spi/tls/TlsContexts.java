@@ -28,7 +28,7 @@ public final class TlsContexts {
         return create(identity, trustManager(trusted));
     }
 
-    /** Creates a context with a trust manager of the caller's. */
+    /** Creates a context that uses the given trust manager. */
     public static SSLContext create(
             Supplier<Optional<TlsIdentity>> identity, X509TrustManager trust) {
         try {

@@ -35,7 +35,7 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     /**
-     * What the files contain.
+     * The content of the files.
      *
      * @param trusted the identity's own certificate and those listed separately: all certificates
      *     of a PEM file, or the entries of a key store
@@ -79,7 +79,7 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
         }
     }
 
-    /** Returns the files that are named. */
+    /** Returns the paths of all configured files. */
     public List<Path> paths() {
         return Stream.of(certificate, key, passwordFile).filter(Objects::nonNull).toList();
     }
@@ -95,7 +95,10 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
         return found;
     }
 
-    /** JKS starts with a magic number, PKCS #12 with a sequence that starts with version 3. */
+    /**
+     * Detects a key store: JKS starts with a magic number, and PKCS #12 with a sequence that starts
+     * with version 3.
+     */
     private static boolean isKeyStore(byte[] bytes) {
         return HexFormat.of()
                 .formatHex(bytes, 0, Math.min(bytes.length, 8))
@@ -166,7 +169,9 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
         }
     }
 
-    /** Windows tools write a byte-order mark, and PowerShell writes UTF-16. */
+    /**
+     * Decodes text, allowing for the byte-order mark of Windows tools and the UTF-16 of PowerShell.
+     */
     private static String text(byte[] bytes) {
         boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
         return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)

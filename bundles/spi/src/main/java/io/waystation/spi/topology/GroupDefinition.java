@@ -20,7 +20,7 @@ public record GroupDefinition(
         int portOffset,
         Origin origin,
         boolean isDraining) {
-    /** Where a definition comes from. The names are part of the stored format. */
+    /** The origin of a definition. The constant names are part of the stored format. */
     public enum Origin {
         /** From {@code broker.groups}. A node that lists the group uses its own settings. */
         SETTINGS,

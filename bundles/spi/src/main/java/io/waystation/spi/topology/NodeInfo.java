@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a node reports about itself at each start. Immutable.
+ * The information that a node registers at each start. Immutable.
  *
  * @param version the release that it runs
  * @param ports its listening ports by the key of their setting; 0 if chosen at each start
@@ -23,7 +23,10 @@ public record NodeInfo(
     /** The key of the port from which the ports of broker groups are counted. */
     public static final String BROKER_PORT = "broker.port";
 
-    /** Clears the consecutive ports of all other groups in {@code broker.groups}. */
+    /**
+     * The shift for a port that collides with the transport port. It lies beyond the consecutive
+     * ports of all groups in {@code broker.groups}.
+     */
     private static final int COLLISION_SHIFT = 100;
 
     /**

@@ -17,13 +17,13 @@ import java.util.function.Function;
  * The nodes and broker groups of a cluster. Immutable. It is empty on a standalone node and below
  * feature level 2.
  *
- * @param revision grows with every change
- * @param clusterId of the cluster that it describes
- * @param nodes those that have registered, including those that are leaving
- * @param leavingNodes those that are being decommissioned
- * @param removedNodes those that were decommissioned; their names are never used again
- * @param deletedGroups their names are never used again
- * @param jmsHome the group that stores JMS data; null while there is no group
+ * @param revision increases with every change
+ * @param clusterId the id of the cluster
+ * @param nodes the registered nodes, including those that are leaving
+ * @param leavingNodes the nodes that are being decommissioned
+ * @param removedNodes the decommissioned nodes, whose names are never reused
+ * @param deletedGroups the deleted groups, whose names are never reused
+ * @param jmsHome the group that stores JMS data; null if there are no groups
  */
 public record Topology(
         long revision,
@@ -74,8 +74,9 @@ public record Topology(
     }
 
     /**
-     * The two lists are never merged, because they may spell one address differently. The seeds
-     * apply until more nodes have registered or one was removed.
+     * Returns either the seed addresses or the registered ones. The lists are never merged, because
+     * they may spell one address differently. The seeds apply until more nodes have registered or
+     * one was removed.
      */
     private List<String> addresses(Function<NodeInfo.Endpoints, String> kind, List<String> seeds) {
         List<String> registered =

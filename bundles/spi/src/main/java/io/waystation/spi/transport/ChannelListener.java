@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
 public interface ChannelListener {
 
     /**
+     * Receives a message from another node.
+     *
      * @param message valid only until this returns
      */
     void received(NodeId from, ByteBuffer message);
@@ -20,7 +22,7 @@ public interface ChannelListener {
      * when the channel opens.
      */
     default void connected(NodeId peer) {
-        // For those that speak first.
+        // Only listeners that send the first message need this event.
     }
 
     /**

@@ -21,7 +21,7 @@ public interface NodeChannel extends AutoCloseable {
      */
     boolean send(NodeId to, ByteBuffer message);
 
-    /** Whether there is a connection to a node on which this channel is open, too. */
+    /** Returns whether a node is connected and also has this channel open. */
     boolean isConnected(NodeId node);
 
     /** Stops receiving, and waits for running listener calls. */

@@ -36,12 +36,12 @@ class ClientZonesTest {
         "2001:db8:7fff::1, west",
         "2001:db8:8000::1, own",
     })
-    void anAddressIsInTheSmallestNetworkThatHoldsIt(String address, String zone) {
+    void longestMatchingPrefixWins(String address, String zone) {
         assertEquals(zone, ZONES.of(null, InetAddress.ofLiteral(address)));
     }
 
     @Test
-    void whatTheClientSaysCountsMore() {
+    void declaredZoneTakesPrecedence() {
         InetAddress east = InetAddress.ofLiteral("10.1.0.1");
         assertEquals("west", ZONES.of(" WEST", east));
         assertEquals("east", ZONES.of(" ", east));
@@ -50,7 +50,7 @@ class ClientZonesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "east", "10.1.0.0/16", "east@10.1.0.0", "east@host/8", "e@1.1.1.1/33"})
-    void refusesWhatIsNoNetwork(String text) {
+    void rejectsMalformedNetwork(String text) {
         assertThrows(WaystationException.class, () -> zones(text));
     }
 }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Version 1 of the files beside a backed-up or restored store stays readable, and damage is
+ * Tests that version 1 of the backup and restore files stays readable, and that corruption is
  * detected.
  */
 final class BackupFormatsTest {
@@ -57,9 +57,9 @@ GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
     void rejectsTruncatedSettings() throws IOException {
         Path file = directory.resolve("settings");
         new BackupSettings(Map.of("access-control", "on"), Map.of(), "").write(file, "");
-        byte[] whole = Files.readAllBytes(file);
-        for (int length = 0; length < whole.length; length++) {
-            Files.write(file, Arrays.copyOf(whole, length));
+        byte[] intact = Files.readAllBytes(file);
+        for (int length = 0; length < intact.length; length++) {
+            Files.write(file, Arrays.copyOf(intact, length));
             assertThrows(WaystationException.class, () -> BackupSettings.read(file, ""));
         }
     }
@@ -84,15 +84,15 @@ GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
 
     @Test
     void readsARestoreLogOnlyIfItIsComplete() throws IOException {
-        byte[] whole = HexFormat.of().parseHex(RESTORE_LOG.replace(" ", ""));
-        Files.write(RestoreLog.in(directory), whole);
+        byte[] intact = HexFormat.of().parseHex(RESTORE_LOG.replace(" ", ""));
+        Files.write(RestoreLog.in(directory), intact);
         List<LogFrame> frames = new ArrayList<>();
         RestoreLog.read(directory, frames::add);
         assertEquals(
                 List.of(new LogFrame(7, Term.of(1, 0, 0), FrameKind.NO_OP, ByteBuffer.allocate(0))),
                 frames);
 
-        Files.write(RestoreLog.in(directory), Arrays.copyOf(whole, whole.length - 1));
+        Files.write(RestoreLog.in(directory), Arrays.copyOf(intact, intact.length - 1));
         assertThrows(IOException.class, () -> RestoreLog.read(directory, frames::add));
     }
 
@@ -104,9 +104,9 @@ GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
         RestoreLog.read(directory, frames::add);
         assertEquals(List.of(frame), frames);
 
-        byte[] whole = Files.readAllBytes(RestoreLog.in(directory));
-        for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
-            byte[] damaged = whole.clone();
+        byte[] intact = Files.readAllBytes(RestoreLog.in(directory));
+        for (int bit = 0; bit < intact.length * Byte.SIZE; bit++) {
+            byte[] damaged = intact.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             Files.write(RestoreLog.in(directory), damaged);
             assertThrows(Exception.class, () -> RestoreLog.read(directory, _ -> {}), "bit " + bit);

@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Part of the body of BATCH_ACK_MESSAGE: messages of one queue that were popped in one answer and
- * are acknowledged now.
+ * One element of the BATCH_ACK_MESSAGE body. It acknowledges messages of one queue that were popped
+ * in the same response.
  */
 public final class BatchAck {
 
@@ -24,10 +24,10 @@ public final class BatchAck {
     private final BitSet offsets;
 
     /**
-     * Messages of one queue and one answer.
+     * Creates an acknowledgement for messages of one queue and one POP response.
      *
-     * @param check the receipt of any of them
-     * @param offsets theirs, none below the receipt's {@link PopCheck#startOffset}
+     * @param check the receipt of any of the messages
+     * @param offsets the messages' offsets, none below the receipt's {@link PopCheck#startOffset}
      */
     public BatchAck(String consumerGroup, String topic, PopCheck check, Collection<Long> offsets) {
         this.consumerGroup = consumerGroup;
@@ -67,7 +67,7 @@ public final class BatchAck {
         return JsonReader.object(body).objects("acks", BatchAck::new);
     }
 
-    /** The body of a request with these to a broker group. */
+    /** Encodes the request body for a broker group. */
     public static byte[] encode(String brokerName, Collection<BatchAck> acks) {
         return JsonWriter.object(
                 out -> out.field("brokerName", brokerName).objects("acks", acks, BatchAck::write));
@@ -89,12 +89,12 @@ public final class BatchAck {
         return consumerGroup;
     }
 
-    /** The topic that was asked for, also when the messages are of its retry topic. */
+    /** Returns the topic that was popped, even if the messages came from its retry topic. */
     public String topic() {
         return topic;
     }
 
-    /** See {@link PopCheck#retryMark}. */
+    /** Returns the marker that identifies a retry topic; see {@link PopCheck#retryMark}. */
     public String retryMark() {
         return retryMark;
     }
@@ -111,7 +111,7 @@ public final class BatchAck {
         return offsets.cardinality();
     }
 
-    /** The acknowledged offsets, ascending. */
+    /** Returns the acknowledged offsets in ascending order. */
     public long[] offsets() {
         return offsets.stream().mapToLong(bit -> startOffset + bit).toArray();
     }

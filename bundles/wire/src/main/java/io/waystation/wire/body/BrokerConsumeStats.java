@@ -5,25 +5,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Body of the answer to GET_BROKER_CONSUME_STATS: what every group of a broker has left to do. */
+/** The response body of GET_BROKER_CONSUME_STATS: the lag of every consumer group on a broker. */
 public final class BrokerConsumeStats {
 
     private final String brokerAddress;
     private final Map<String, List<ConsumeStats>> groups = new LinkedHashMap<>();
-    private long left;
+    private long totalLag;
 
     /**
+     * Creates an empty body.
+     *
      * @param brokerAddress {@code host:port}
      */
     public BrokerConsumeStats(String brokerAddress) {
         this.brokerAddress = brokerAddress;
     }
 
-    /** Adds what a group does in one topic. */
+    /** Adds a group's statistics for one topic. */
     public BrokerConsumeStats add(String group, ConsumeStats ofTopic) {
         groups.computeIfAbsent(group, name -> new ArrayList<>()).add(ofTopic);
         for (ConsumeOffset each : ofTopic.queues().values()) {
-            left += Math.max(0, each.brokerOffset() - each.consumerOffset());
+            totalLag += Math.max(0, each.brokerOffset() - each.consumerOffset());
         }
         return this;
     }
@@ -41,7 +43,7 @@ public final class BrokerConsumeStats {
                                                         group.getKey(),
                                                         group.getValue(),
                                                         ConsumeStats::write))
-                                .field("totalDiff", left)
+                                .field("totalDiff", totalLag)
                                 .field("totalInflightDiff", 0));
     }
 }

@@ -16,7 +16,9 @@ public final class BrokerData {
     private final @Nullable String zoneName;
 
     /**
-     * @param addresses {@code host:port} by broker id; copied, its order is kept
+     * Creates a broker group entry.
+     *
+     * @param addresses {@code host:port} by broker id; copied in iteration order
      */
     public BrokerData(
             String cluster,
@@ -61,7 +63,10 @@ public final class BrokerData {
         out.field("enableActingMaster", false).field("zoneName", zoneName);
     }
 
-    /** Keys in quotes: standard JSON, read by every client from 4.9.4 on. */
+    /**
+     * Writes addresses with quoted keys. This is standard JSON, which every client from 4.9.4 on
+     * can read.
+     */
     static void write(Map<Long, String> addresses, JsonWriter out) {
         addresses.forEach((id, address) -> out.field(id.toString(), address));
     }

@@ -2,13 +2,15 @@ package io.waystation.wire.body;
 
 import java.util.Map;
 
-/** Body of the answer to GET_BROKER_MEMBER_GROUP: the addresses of one broker group. */
+/** The response body of GET_BROKER_MEMBER_GROUP: the addresses of one broker group. */
 public final class BrokerMemberGroup {
 
     private BrokerMemberGroup() {}
 
     /**
-     * @param addresses {@code host:port} by broker id, 0 = master; none when nobody knows the group
+     * Encodes the body.
+     *
+     * @param addresses {@code host:port} by broker id, 0 = master; empty if the group is unknown
      */
     public static byte[] encode(String cluster, String brokerName, Map<Long, String> addresses) {
         return JsonWriter.object(

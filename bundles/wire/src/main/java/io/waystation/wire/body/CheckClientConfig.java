@@ -1,6 +1,6 @@
 package io.waystation.wire.body;
 
-/** Body of CHECK_CLIENT_CONFIG: may this client filter so? */
+/** The request body of CHECK_CLIENT_CONFIG, with which a client validates its filter expression. */
 public final class CheckClientConfig {
 
     private final String clientId;

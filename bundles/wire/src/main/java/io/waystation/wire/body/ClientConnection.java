@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A connected member of a group; lists of them answer the two connection-list requests. */
+/**
+ * A connected group member, as listed in the responses to the producer and consumer connection-list
+ * requests.
+ */
 public final class ClientConnection {
 
     private static final String CONNECTIONS = "connectionSet";
@@ -19,6 +22,8 @@ public final class ClientConnection {
     private final int version;
 
     /**
+     * Creates a connection entry.
+     *
      * @param clientAddress {@code host:port}
      * @param language see {@link Language}
      */
@@ -44,13 +49,16 @@ public final class ClientConnection {
                 .field("version", version);
     }
 
-    /** Body of the answer to GET_PRODUCER_CONNECTION_LIST. */
+    /** Encodes the response body of GET_PRODUCER_CONNECTION_LIST. */
     public static byte[] encodeProducers(List<ClientConnection> connections) {
         List<ClientConnection> copy = new ArrayList<>(connections);
         return JsonWriter.object(out -> out.objects(CONNECTIONS, copy, ClientConnection::write));
     }
 
-    /** Body of the answer to GET_ALL_PRODUCER_INFO: the members of each producer group. */
+    /**
+     * Encodes the response body of GET_ALL_PRODUCER_INFO, which lists the members of each producer
+     * group.
+     */
     public static byte[] encodeProducerTable(Map<String, List<ClientConnection>> groups) {
         Map<String, List<ClientConnection>> copy = new LinkedHashMap<>(groups);
         return JsonWriter.object(
@@ -73,7 +81,10 @@ public final class ClientConnection {
                 .field("version", version);
     }
 
-    /** Body of the answer to GET_CONSUMER_CONNECTION_LIST; the group's data is any member's. */
+    /**
+     * Encodes the response body of GET_CONSUMER_CONNECTION_LIST. The group data may come from any
+     * member.
+     */
     public static byte[] encodeConsumers(List<ClientConnection> connections, ConsumerData group) {
         List<ClientConnection> copy = new ArrayList<>(connections);
         Map<String, SubscriptionData> byTopic = new LinkedHashMap<>();
@@ -89,7 +100,7 @@ public final class ClientConnection {
                                 .map("subscriptionTable", byTopic, SubscriptionData::write));
     }
 
-    /** Reads the connections of either body. */
+    /** Decodes the connections of a producer or consumer connection list. */
     public static List<ClientConnection> decode(byte[] body) {
         return Collections.unmodifiableList(
                 JsonReader.object(body).objects(CONNECTIONS, ClientConnection::decode));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** All broker groups and clusters: body of the answer to GET_BROKER_CLUSTER_INFO. */
+/** The response body of GET_BROKER_CLUSTER_INFO: all broker groups and clusters. */
 public final class ClusterInfo {
 
     private static final Long MASTER = 0L;
@@ -38,12 +38,12 @@ public final class ClusterInfo {
                                 .object("clusterAddrTable", in -> clusters.forEach(in::texts)));
     }
 
-    /** Broker groups by name. */
+    /** Returns the broker groups by name. */
     public Map<String, BrokerData> brokers() {
         return brokers;
     }
 
-    /** Address of each broker group's master, of those that have one now. */
+    /** Returns the master address of each broker group that currently has a master. */
     public Set<String> masters() {
         Set<String> masters = new LinkedHashSet<>();
         for (BrokerData broker : brokers.values()) {
@@ -55,7 +55,7 @@ public final class ClusterInfo {
         return masters;
     }
 
-    /** Names of broker groups by cluster. */
+    /** Returns the broker group names by cluster. */
     public Map<String, List<String>> clusters() {
         Map<String, List<String>> clusters = new LinkedHashMap<>();
         for (BrokerData broker : brokers.values()) {

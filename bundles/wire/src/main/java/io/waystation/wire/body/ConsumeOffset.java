@@ -1,6 +1,6 @@
 package io.waystation.wire.body;
 
-/** How far a group is in one queue. */
+/** A consumer group's progress in one queue. */
 public final class ConsumeOffset {
 
     private final long brokerOffset;
@@ -9,10 +9,12 @@ public final class ConsumeOffset {
     private final long lastMs;
 
     /**
-     * @param brokerOffset the next message to be written
-     * @param consumerOffset the next message to be consumed, as committed
-     * @param pullOffset the next message to be pulled, as far as known
-     * @param lastMs store time of the last message consumed, epoch ms; 0 if unknown
+     * Creates a progress entry.
+     *
+     * @param brokerOffset the offset of the next message to be written
+     * @param consumerOffset the committed offset, of the next message to be consumed
+     * @param pullOffset the offset of the next message to be pulled, as far as known
+     * @param lastMs the store time of the last consumed message, in epoch ms; 0 if unknown
      */
     public ConsumeOffset(long brokerOffset, long consumerOffset, long pullOffset, long lastMs) {
         this.brokerOffset = brokerOffset;

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Body of the answer to GET_CONSUME_STATS: how far a group is in each queue. */
+/** The response body of GET_CONSUME_STATS: a consumer group's progress in each queue. */
 public final class ConsumeStats {
 
     private static final String FIELD = "offsetTable";
@@ -34,7 +34,7 @@ public final class ConsumeStats {
                 .queueMap(FIELD, queues, (value, in) -> in.inObject(value::write));
     }
 
-    /** Messages per second. */
+    /** Returns the consumption rate in messages per second. */
     public double consumeTps() {
         return consumeTps;
     }

@@ -3,7 +3,9 @@ package io.waystation.wire.body;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How far behind in time a group is in one queue; lists of them answer QUERY_CONSUME_TIME_SPAN. */
+/**
+ * A consumer group's time lag in one queue, as listed in the response to QUERY_CONSUME_TIME_SPAN.
+ */
 public final class ConsumeTimeSpan {
 
     private final MessageQueue queue;
@@ -13,10 +15,12 @@ public final class ConsumeTimeSpan {
     private final long delayMs;
 
     /**
-     * @param firstMs store time of the queue's first message, epoch ms
-     * @param lastMs of its last
-     * @param consumedMs of the last that was consumed
-     * @param delayMs age of the next to be consumed; 0 when there is none
+     * Creates a time span. Store times are in epoch ms.
+     *
+     * @param firstMs the store time of the queue's first message
+     * @param lastMs the store time of the queue's last message
+     * @param consumedMs the store time of the last consumed message
+     * @param delayMs the age of the next message to be consumed; 0 if there is none
      */
     public ConsumeTimeSpan(
             MessageQueue queue, long firstMs, long lastMs, long consumedMs, long delayMs) {
@@ -35,7 +39,7 @@ public final class ConsumeTimeSpan {
                 .field("minTimeStamp", firstMs);
     }
 
-    /** The body with all of these. */
+    /** Encodes the response body for the given spans. */
     public static byte[] encode(List<ConsumeTimeSpan> spans) {
         List<ConsumeTimeSpan> copy = new ArrayList<>(spans);
         return JsonWriter.object(

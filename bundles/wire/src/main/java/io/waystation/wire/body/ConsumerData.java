@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A consumer group as one of its members announces it. */
+/** A consumer group's settings and subscriptions, as a member reports them in its heartbeat. */
 public final class ConsumerData {
 
-    // In the order of RocketMQ's enum constants.
+    // These arrays are in the order of RocketMQ's enum constants.
     private static final String[] TYPES = {"CONSUME_ACTIVELY", "CONSUME_PASSIVELY", "CONSUME_POP"};
     private static final String[] MODELS = {"BROADCASTING", "CLUSTERING"};
     private static final String[] STARTS = {
@@ -47,7 +47,10 @@ public final class ConsumerData {
                 in.objects("subscriptionDataSet", SubscriptionData::decode));
     }
 
-    /** The C++ client sends ordinals, and the Go client names in mixed case. */
+    /**
+     * Normalizes an enum value. The C++ client sends ordinals, and the Go client sends names in
+     * mixed case.
+     */
     private static String constant(String sent, String[] names) {
         for (int i = 0; i < names.length; i++) {
             if (names[i].equalsIgnoreCase(sent) || Integer.toString(i).equals(sent)) {
@@ -70,17 +73,17 @@ public final class ConsumerData {
         return groupName;
     }
 
-    /** CONSUME_ACTIVELY (pull), CONSUME_PASSIVELY (push) or CONSUME_POP. */
+    /** Returns CONSUME_ACTIVELY (pull), CONSUME_PASSIVELY (push) or CONSUME_POP. */
     public String consumeType() {
         return consumeType;
     }
 
-    /** CLUSTERING or BROADCASTING. */
+    /** Returns CLUSTERING or BROADCASTING. */
     public String messageModel() {
         return messageModel;
     }
 
-    /** CONSUME_FROM_LAST_OFFSET, CONSUME_FROM_FIRST_OFFSET or CONSUME_FROM_TIMESTAMP. */
+    /** Returns CONSUME_FROM_LAST_OFFSET, CONSUME_FROM_FIRST_OFFSET or CONSUME_FROM_TIMESTAMP. */
     public String consumeFromWhere() {
         return consumeFromWhere;
     }

@@ -3,15 +3,15 @@ package io.waystation.wire.body;
 import java.util.Collections;
 import java.util.List;
 
-/** What a consumer tells of itself: body of the answer to GET_CONSUMER_RUNNING_INFO. */
+/** The response body of GET_CONSUMER_RUNNING_INFO, in which a consumer reports its state. */
 public final class ConsumerRunningInfo {
 
     private ConsumerRunningInfo() {}
 
     /**
-     * What it subscribes to now.
+     * Decodes the consumer's current subscriptions.
      *
-     * @throws BodyException if the body is not one of these
+     * @throws BodyException if the body is malformed
      */
     public static List<SubscriptionData> decodeSubscriptions(byte[] body) {
         return Collections.unmodifiableList(

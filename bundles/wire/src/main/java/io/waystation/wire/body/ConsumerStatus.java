@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Where the members of a consumer group are, as they say themselves: bodies of the answers to
- * GET_CONSUMER_STATUS_FROM_CLIENT (one member) and INVOKE_BROKER_TO_GET_CONSUMER_STATUS (all).
+ * The offsets that consumer group members report: the response bodies of
+ * GET_CONSUMER_STATUS_FROM_CLIENT (one member) and INVOKE_BROKER_TO_GET_CONSUMER_STATUS (all
+ * members).
  */
 public final class ConsumerStatus {
 
@@ -15,14 +16,14 @@ public final class ConsumerStatus {
 
     private ConsumerStatus() {}
 
-    /** A member's offsets by queue. */
+    /** Decodes one member's offsets by queue. */
     public static Map<MessageQueue, Long> decodeMember(byte[] body) {
         return Collections.unmodifiableMap(
                 JsonReader.object(body)
                         .queueMap(QUEUES, value -> JsonObject.toLong(value, QUEUES)));
     }
 
-    /** The body with the offsets of each member, by client id. */
+    /** Encodes the offsets of all members, by client id. */
     public static byte[] encode(Map<String, Map<MessageQueue, Long>> members) {
         Map<String, Map<MessageQueue, Long>> copy = new LinkedHashMap<>(members);
         return JsonWriter.object(

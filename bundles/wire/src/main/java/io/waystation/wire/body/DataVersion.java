@@ -1,6 +1,6 @@
 package io.waystation.wire.body;
 
-/** By which a table's state is told from an older one. */
+/** The version of a configuration table, which clients use to detect changes. */
 public final class DataVersion {
 
     private final long stateVersion;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Body of HEART_BEAT: who a client is and which groups it is in. */
+/** The request body of HEART_BEAT: a client's id and its producer and consumer groups. */
 public final class HeartbeatData {
 
     private final String clientId;
@@ -67,12 +67,12 @@ public final class HeartbeatData {
         return consumers;
     }
 
-    /** Of the heartbeat's second version, else 0. */
+    /** Returns the fingerprint of a version 2 heartbeat, or 0 for an earlier version. */
     public int fingerprint() {
         return fingerprint;
     }
 
-    /** True: the subscriptions are left out and stay as they were. */
+    /** Returns whether the heartbeat omits the subscriptions because they are unchanged. */
     public boolean withoutSubscriptions() {
         return withoutSubscriptions;
     }

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** An object that was read: typed access by field name. An absent field and null are the same. */
+/**
+ * A parsed JSON object with typed access by field name. A null value is treated as an absent field.
+ */
 final class JsonObject {
 
     /** Keys are strings, or objects where fastjson writes one. */
@@ -105,7 +107,7 @@ final class JsonObject {
         throw illTyped(name, "an object");
     }
 
-    /** The objects of a list; an absent list is empty. */
+    /** Decodes a list of objects; an absent list is empty. */
     <T> List<T> objects(String name, Function<JsonObject, T> decoder) {
         List<T> decoded = new ArrayList<>();
         for (Object each : list(name)) {
@@ -117,7 +119,7 @@ final class JsonObject {
         return decoded;
     }
 
-    /** The strings of a list; an absent list is empty. */
+    /** Returns a list of strings; an absent list is empty. */
     List<String> texts(String name) {
         List<String> texts = new ArrayList<>();
         for (Object each : list(name)) {
@@ -129,7 +131,7 @@ final class JsonObject {
         return texts;
     }
 
-    /** The numbers of a list; an absent list is empty. */
+    /** Returns a list of integers; an absent list is empty. */
     List<Integer> ints(String name) {
         List<Integer> ints = new ArrayList<>();
         for (Object each : list(name)) {
@@ -149,7 +151,7 @@ final class JsonObject {
         throw illTyped(name, "a list");
     }
 
-    /** The values of a map with text keys; an absent map is empty. */
+    /** Decodes a map from strings to objects; an absent map is empty. */
     <V> Map<String, V> map(String name, Function<JsonObject, V> decoder) {
         Map<String, V> decoded = new LinkedHashMap<>();
         for (Map.Entry<Object, @Nullable Object> entry : entries(name)) {
@@ -162,7 +164,7 @@ final class JsonObject {
         return decoded;
     }
 
-    /** A map of texts; an absent map is empty, a null value is left out. */
+    /** Returns a map of strings without its null values; an absent map is empty. */
     Map<String, String> textMap(String name) {
         Map<String, String> decoded = new LinkedHashMap<>();
         JsonObject map = object(name);
@@ -176,7 +178,7 @@ final class JsonObject {
         return decoded;
     }
 
-    /** A map with queues for keys; an absent map is empty. */
+    /** Decodes a map whose keys are message queues; an absent map is empty. */
     <V> Map<MessageQueue, V> queueMap(String name, Function<Object, V> decoder) {
         Map<MessageQueue, V> decoded = new LinkedHashMap<>();
         for (Map.Entry<Object, @Nullable Object> entry : entries(name)) {

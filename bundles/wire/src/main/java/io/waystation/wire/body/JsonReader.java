@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a JSON body into {@link JsonObject}s, lists, strings, {@link Long}s, {@link Double}s and
- * booleans. Besides standard JSON it takes what fastjson writes: an object or a bare word as a key.
- * Depth and number of values are bounded.
+ * Parses a JSON body into {@link JsonObject}s, lists, strings, {@link Long}s, {@link Double}s and
+ * booleans. Besides standard JSON it accepts fastjson's object keys and unquoted keys. The nesting
+ * depth and the number of values are limited.
  */
 final class JsonReader {
 
@@ -26,16 +26,16 @@ final class JsonReader {
     }
 
     /**
-     * Reads a body that is one object.
+     * Parses a body that consists of one object.
      *
-     * @throws BodyException if it is not
+     * @throws BodyException if the body is malformed or not an object
      */
     static JsonObject object(byte[] body) {
         JsonReader reader = new JsonReader(new String(body, StandardCharsets.UTF_8));
         Object value = reader.value();
         reader.skipSpace();
         if (reader.at < reader.in.length()) {
-            throw reader.bad("trailing text");
+            throw reader.malformed("trailing text");
         }
         if (!(value instanceof JsonObject)) {
             throw new BodyException("not a JSON object");
@@ -45,7 +45,7 @@ final class JsonReader {
 
     private @Nullable Object value() {
         if (++values > VALUES_MAX) {
-            throw bad("more than " + VALUES_MAX + " values");
+            throw malformed("more than " + VALUES_MAX + " values");
         }
         switch (peek()) {
             case '{':
@@ -69,11 +69,11 @@ final class JsonReader {
         do {
             Object key = key();
             if (peek() != ':') {
-                throw bad("':' expected");
+                throw malformed("':' expected");
             }
             at++;
             object.put(key, value());
-        } while (another('}'));
+        } while (hasNextMember('}'));
         return object;
     }
 
@@ -97,14 +97,14 @@ final class JsonReader {
         }
         do {
             list.add(value());
-        } while (another(']'));
+        } while (hasNextMember(']'));
         return list;
     }
 
     private void open() {
         at++;
         if (++depth > DEPTH_MAX) {
-            throw bad("nested deeper than " + DEPTH_MAX);
+            throw malformed("nested deeper than " + DEPTH_MAX);
         }
     }
 
@@ -113,14 +113,14 @@ final class JsonReader {
         depth--;
     }
 
-    private boolean another(char end) {
+    private boolean hasNextMember(char end) {
         char c = peek();
         if (c == ',') {
             at++;
             return true;
         }
         if (c != end) {
-            throw bad("',' or '" + end + "' expected");
+            throw malformed("',' or '" + end + "' expected");
         }
         close();
         return false;
@@ -132,11 +132,11 @@ final class JsonReader {
         }
     }
 
-    /** The next character that is not white space. */
+    /** Skips whitespace and returns the next character without consuming it. */
     private char peek() {
         skipSpace();
         if (at == in.length()) {
-            throw bad("cut short");
+            throw malformed("cut short");
         }
         return in.charAt(at);
     }
@@ -147,7 +147,7 @@ final class JsonReader {
             at++;
         }
         if (at == start) {
-            throw bad("value expected");
+            throw malformed("value expected");
         }
         return in.substring(start, at);
     }
@@ -177,13 +177,13 @@ final class JsonReader {
 
     private Object number(String word) {
         try {
-            boolean whole = word.indexOf('.') < 0 && word.indexOf('e') < 0;
-            if (whole && word.indexOf('E') < 0) {
+            boolean isInteger = word.indexOf('.') < 0 && word.indexOf('e') < 0;
+            if (isInteger && word.indexOf('E') < 0) {
                 return Long.valueOf(word);
             }
             return Double.valueOf(word);
         } catch (NumberFormatException e) {
-            throw bad("invalid number or literal");
+            throw malformed("invalid number or literal");
         }
     }
 
@@ -202,7 +202,7 @@ final class JsonReader {
             text.append(c == '\\' ? escaped() : c);
         }
         if (at == in.length()) {
-            throw bad("unterminated string");
+            throw malformed("unterminated string");
         }
         at++;
         return text.toString();
@@ -228,7 +228,7 @@ final class JsonReader {
             case 'u':
                 return hex4();
             default:
-                throw bad("unknown escape");
+                throw malformed("unknown escape");
         }
     }
 
@@ -237,14 +237,14 @@ final class JsonReader {
         for (int i = 0; i < 4; i++) {
             int digit = at < in.length() ? Character.digit(in.charAt(at++), 16) : -1;
             if (digit < 0) {
-                throw bad("bad \\u escape");
+                throw malformed("bad \\u escape");
             }
             value = value << 4 | digit;
         }
         return (char) value;
     }
 
-    private BodyException bad(String what) {
+    private BodyException malformed(String what) {
         return new BodyException(what + " at character " + at);
     }
 }

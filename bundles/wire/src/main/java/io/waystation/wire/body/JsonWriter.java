@@ -15,14 +15,14 @@ final class JsonWriter {
     private final StringBuilder out = new StringBuilder(256);
     private boolean first = true;
 
-    /** The bytes of an object whose fields the consumer writes. */
+    /** Encodes an object whose fields the callback writes. */
     static byte[] object(Consumer<JsonWriter> fields) {
         JsonWriter writer = new JsonWriter();
         writer.inObject(fields);
         return writer.out.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** An object as a value or key. */
+    /** Writes an object as a value or key. */
     void inObject(Consumer<JsonWriter> fields) {
         out.append('{');
         first = true;
@@ -120,7 +120,10 @@ final class JsonWriter {
         return object(name, in -> values.forEach(in::field));
     }
 
-    /** A map with objects for keys: what 4.9.8 and 5.5.0 read, though it is no standard JSON. */
+    /**
+     * Writes a map whose keys are objects. This is not standard JSON, but RocketMQ 4.9.8 and 5.5.0
+     * expect it.
+     */
     <T> JsonWriter queueMap(String name, Map<MessageQueue, T> values, ValueWriter<T> writer) {
         return object(
                 name,
@@ -142,7 +145,7 @@ final class JsonWriter {
         quoted(value);
     }
 
-    /** A bare number as the value of a map entry. */
+    /** Writes a number as the value of a map entry. */
     void number(long value) {
         out.append(value);
     }

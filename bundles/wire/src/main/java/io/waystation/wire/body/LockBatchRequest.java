@@ -4,7 +4,10 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Body of LOCK_BATCH_MQ and UNLOCK_BATCH_MQ: a member of a group asks for queues. */
+/**
+ * The request body of LOCK_BATCH_MQ and UNLOCK_BATCH_MQ: the queues that a group member locks or
+ * unlocks.
+ */
 public final class LockBatchRequest {
 
     private final String consumerGroup;

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Body of the answer to LOCK_BATCH_MQ: the queues the member now holds. */
+/** The response body of LOCK_BATCH_MQ: the queues whose locks the member now holds. */
 public final class LockBatchResponse {
 
     private static final String FIELD = "lockOKMQSet";

@@ -20,7 +20,7 @@ public final class MessageQueue {
                 in.requiredText("topic"), in.requiredText("brokerName"), in.intValue("queueId", 0));
     }
 
-    /** A key is an object, or that object's text in quotes. */
+    /** Decodes a map key, which is either a JSON object or a string that contains one. */
     static MessageQueue ofKey(Object key) {
         if (key instanceof JsonObject) {
             return decode((JsonObject) key);

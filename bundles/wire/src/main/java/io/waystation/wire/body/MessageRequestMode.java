@@ -1,6 +1,9 @@
 package io.waystation.wire.body;
 
-/** Body of SET_MESSAGE_REQUEST_MODE: how a group asks for the messages of a topic. */
+/**
+ * The request body of SET_MESSAGE_REQUEST_MODE, which sets whether a group consumes a topic by pull
+ * or by POP.
+ */
 public final class MessageRequestMode {
 
     private final String topic;
@@ -28,7 +31,7 @@ public final class MessageRequestMode {
         return consumerGroup;
     }
 
-    /** PULL or POP. */
+    /** Returns PULL or POP. */
     public String mode() {
         return mode;
     }

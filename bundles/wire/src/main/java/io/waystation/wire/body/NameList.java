@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 
-/** Bodies that are one list of names. */
+/** Encodes and decodes bodies that consist of one list of names. */
 public final class NameList {
 
     private static final String TOPICS = "topicList";
@@ -14,7 +14,7 @@ public final class NameList {
 
     private NameList() {}
 
-    /** Of topic-list requests: {@code {"topicList":[…]}}. */
+    /** Encodes the response to a topic-list request: {@code {"topicList":[…]}}. */
     public static byte[] topics(Collection<String> topics) {
         return encode(TOPICS, topics);
     }
@@ -23,7 +23,7 @@ public final class NameList {
         return decode(TOPICS, body);
     }
 
-    /** Of QUERY_TOPIC_CONSUME_BY_WHO: {@code {"groupList":[…]}}. */
+    /** Encodes the response to QUERY_TOPIC_CONSUME_BY_WHO: {@code {"groupList":[…]}}. */
     public static byte[] groups(Collection<String> groups) {
         return encode(GROUPS, groups);
     }
@@ -32,7 +32,7 @@ public final class NameList {
         return decode(GROUPS, body);
     }
 
-    /** Of GET_CONSUMER_LIST_BY_GROUP: {@code {"consumerIdList":[…]}}. */
+    /** Encodes the response to GET_CONSUMER_LIST_BY_GROUP: {@code {"consumerIdList":[…]}}. */
     public static byte[] consumers(Collection<String> clientIds) {
         return encode(CONSUMERS, clientIds);
     }

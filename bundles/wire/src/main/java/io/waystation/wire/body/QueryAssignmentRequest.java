@@ -1,6 +1,9 @@
 package io.waystation.wire.body;
 
-/** Body of QUERY_ASSIGNMENT: a member of a group asks which queues of a topic are its own. */
+/**
+ * The request body of QUERY_ASSIGNMENT, with which a group member requests its queue assignment for
+ * a topic.
+ */
 public final class QueryAssignmentRequest {
 
     private final String topic;
@@ -34,12 +37,12 @@ public final class QueryAssignmentRequest {
         return clientId;
     }
 
-    /** How queues are shared out: AVG, AVG_BY_CIRCLE, or other names. */
+    /** Returns the name of the allocation strategy, such as AVG or AVG_BY_CIRCLE. */
     public String strategyName() {
         return strategyName;
     }
 
-    /** CLUSTERING or BROADCASTING. */
+    /** Returns CLUSTERING or BROADCASTING. */
     public String messageModel() {
         return messageModel;
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Body of the answer to QUERY_ASSIGNMENT: queues, and how their messages are asked for. */
+/** The response body of QUERY_ASSIGNMENT: the assigned queues and their request mode. */
 public final class QueryAssignmentResponse {
 
     /** A queue id that stands for all queues of a topic. */
@@ -16,14 +16,16 @@ public final class QueryAssignmentResponse {
     private final boolean pop;
 
     /**
-     * @param pop by POP; else by pull
+     * Creates an assignment.
+     *
+     * @param pop true for POP mode, false for pull mode
      */
     public QueryAssignmentResponse(Collection<MessageQueue> queues, boolean pop) {
         this.queues = new ArrayList<>(queues);
         this.pop = pop;
     }
 
-    /** The body that says nothing: a member keeps the queues that it has. */
+    /** Encodes a body without an assignment, which makes the member keep its current queues. */
     public static byte[] encodeUnknown() {
         return JsonWriter.object(none -> {});
     }

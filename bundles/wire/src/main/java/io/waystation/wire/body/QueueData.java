@@ -1,6 +1,6 @@
 package io.waystation.wire.body;
 
-/** How many queues a topic has on one broker group, and what may be done with them. */
+/** The queue counts and permissions of a topic on one broker group. */
 public final class QueueData {
 
     public static final int PERM_PRIORITY = 0x8;
@@ -52,7 +52,7 @@ public final class QueueData {
         return writeQueueNums;
     }
 
-    /** Bits of {@code PERM_}. */
+    /** Returns the permissions as a combination of the {@code PERM_} bits. */
     public int perm() {
         return perm;
     }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Some entries of a queue: body of the answer to QUERY_CONSUME_QUEUE. */
+/** The response body of QUERY_CONSUME_QUEUE: a range of a queue's index entries. */
 public final class QueueEntries {
 
     private final long minOffset;
@@ -13,14 +13,16 @@ public final class QueueEntries {
     private final List<Entry> entries = new ArrayList<>();
 
     /**
-     * @param nextOffset of the next message to be written
+     * Creates a body without entries.
+     *
+     * @param nextOffset the offset of the next message to be written
      */
     public QueueEntries(long minOffset, long nextOffset) {
         this.minOffset = minOffset;
         this.nextOffset = nextOffset;
     }
 
-    /** Adds the next entry: where its message is, how long that is, and its tag. */
+    /** Adds the next entry, with its message's physical offset, size and tag. */
     public void add(long physicalOffset, int bytes, @Nullable String tag) {
         entries.add(new Entry(physicalOffset, bytes, tag == null ? 0 : tag.hashCode()));
     }

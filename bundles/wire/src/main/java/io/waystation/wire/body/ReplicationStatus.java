@@ -2,12 +2,12 @@ package io.waystation.wire.body;
 
 import java.util.List;
 
-/** Body of the answer to GET_BROKER_HA_STATUS: how replicas follow their master. */
+/** The response body of GET_BROKER_HA_STATUS: the replication progress of a master or slave. */
 public final class ReplicationStatus {
 
     private ReplicationStatus() {}
 
-    /** A slave as its master sees it. */
+    /** The replication progress of one slave, as its master reports it. */
     public static final class Follower {
         private final String address;
         private final long offset;
@@ -15,8 +15,10 @@ public final class ReplicationStatus {
         private final boolean inSync;
 
         /**
-         * @param address {@code host:port} of its broker
-         * @param offset up to which it has said to hold the log
+         * Creates a slave entry.
+         *
+         * @param address the {@code host:port} of the slave's broker
+         * @param offset the log position that the slave has acknowledged
          */
         public Follower(String address, long offset, long bytesPerSecond, boolean inSync) {
             this.address = address;
@@ -27,9 +29,9 @@ public final class ReplicationStatus {
     }
 
     /**
-     * As a master answers.
+     * Encodes a master's response.
      *
-     * @param maxOffset where its log ends
+     * @param maxOffset the end of the master's log
      */
     public static byte[] encodeMaster(long maxOffset, List<Follower> followers) {
         long inSync = followers.stream().filter(follower -> follower.inSync).count();
@@ -55,12 +57,12 @@ public final class ReplicationStatus {
     }
 
     /**
-     * As a slave answers.
+     * Encodes a slave's response.
      *
-     * @param master {@code host:port} of its master's broker; empty while it is not known
-     * @param maxOffset where its own log ends
-     * @param committedOffset up to which the master has told it that the log is committed
-     * @param lastTimeMs when the master wrote the newest batch that has come
+     * @param master the {@code host:port} of the master's broker; empty if it is unknown
+     * @param maxOffset the end of the slave's log
+     * @param committedOffset the commit position received from the master
+     * @param lastTimeMs the time at which the master wrote the newest received batch
      */
     public static byte[] encodeSlave(
             String master,

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * New offsets by queue: body of RESET_CONSUMER_CLIENT_OFFSET and of the answer to
- * INVOKE_BROKER_TO_RESET_OFFSET.
+ * The new offsets by queue: the request body of RESET_CONSUMER_CLIENT_OFFSET and the response body
+ * of INVOKE_BROKER_TO_RESET_OFFSET.
  */
 public final class ResetOffsetBody {
 

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a consumer wants of a topic. */
+/** A consumer's subscription to a topic, with its filter expression. */
 public final class SubscriptionData {
 
     public static final String ALL = "*";
@@ -40,10 +40,10 @@ public final class SubscriptionData {
     }
 
     /**
-     * A subscription from its expression.
+     * Creates a subscription from its filter expression.
      *
      * @param expression for TAG: {@code *}, empty, or {@code A || B}
-     * @throws BodyException if the expression has no or too many tags
+     * @throws BodyException if the expression has no tags or too many
      */
     public static SubscriptionData of(
             String topic, String expression, String expressionType, long version) {
@@ -62,8 +62,8 @@ public final class SubscriptionData {
                 throw new BodyException("a tag expression must have 1 to " + TAGS_MAX + " tags");
             }
         }
-        String kept = expression.isEmpty() ? ALL : expression;
-        return new SubscriptionData(topic, kept, expressionType, tags, hashes, version);
+        String normalized = expression.isEmpty() ? ALL : expression;
+        return new SubscriptionData(topic, normalized, expressionType, tags, hashes, version);
     }
 
     static SubscriptionData decode(JsonObject in) {
@@ -83,9 +83,9 @@ public final class SubscriptionData {
     }
 
     /**
-     * Body of the answer to QUERY_SUBSCRIPTION_BY_CONSUMER.
+     * Encodes the response body of QUERY_SUBSCRIPTION_BY_CONSUMER.
      *
-     * @param subscription null: the group has none, or nobody of it is online
+     * @param subscription null if the group has no subscription or no connected member
      */
     public static byte[] encodeAnswer(
             String group, String topic, @Nullable SubscriptionData subscription) {
@@ -116,7 +116,7 @@ public final class SubscriptionData {
         return expression;
     }
 
-    /** TAG or SQL92. */
+    /** Returns TAG or SQL92. */
     public String expressionType() {
         return expressionType;
     }
@@ -125,12 +125,12 @@ public final class SubscriptionData {
         return tags;
     }
 
-    /** {@link String#hashCode} of each tag; empty: no filter by tag. */
+    /** Returns the {@link String#hashCode} of each tag; empty if there is no tag filter. */
     public List<Integer> tagHashes() {
         return tagHashes;
     }
 
-    /** Grows with each change on the client. */
+    /** Returns the version, which the client increases with each change. */
     public long version() {
         return version;
     }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Settings of a consumer group: on its own the body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP and of
- * the answer to GET_SUBSCRIPTIONGROUP_CONFIG, and in tables of the one to
- * GET_ALL_SUBSCRIPTIONGROUP_CONFIG.
+ * The settings of a consumer group. One instance is the request body of
+ * UPDATE_AND_CREATE_SUBSCRIPTIONGROUP and the response body of GET_SUBSCRIPTIONGROUP_CONFIG; a
+ * table of them is the response body of GET_ALL_SUBSCRIPTIONGROUP_CONFIG.
  */
 public final class SubscriptionGroupConfig {
 
@@ -35,7 +35,7 @@ public final class SubscriptionGroupConfig {
         notifyConsumerIdsChangedEnable = in.bool("notifyConsumerIdsChangedEnable", true);
     }
 
-    /** A group with everything enabled. */
+    /** Creates the settings of an unordered group with all consumption options enabled. */
     public SubscriptionGroupConfig(String groupName, int retryMaxTimes) {
         this.groupName = groupName;
         this.retryMaxTimes = retryMaxTimes;
@@ -47,12 +47,12 @@ public final class SubscriptionGroupConfig {
         notifyConsumerIdsChangedEnable = true;
     }
 
-    /** Reads a body that is one group. */
+    /** Decodes the settings of one group. */
     public static SubscriptionGroupConfig decode(byte[] body) {
         return new SubscriptionGroupConfig(JsonReader.object(body));
     }
 
-    /** Reads a body that is a table of groups. */
+    /** Decodes a table of group settings, by group name. */
     public static Map<String, SubscriptionGroupConfig> decodeTable(byte[] body) {
         return JsonReader.object(body).map(TABLE, SubscriptionGroupConfig::new);
     }
@@ -66,7 +66,7 @@ public final class SubscriptionGroupConfig {
         return JsonWriter.object(this::write);
     }
 
-    /** The body with all of these, by group name. */
+    /** Encodes a table of group settings, by group name. */
     public static byte[] encodeTable(
             Map<String, SubscriptionGroupConfig> groups, DataVersion version) {
         Map<String, SubscriptionGroupConfig> copy = new LinkedHashMap<>(groups);

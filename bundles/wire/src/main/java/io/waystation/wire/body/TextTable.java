@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A map of texts, {@code {"table":{…}}}: body of the answers to GET_BROKER_RUNTIME_INFO and
+ * A string map in the form {@code {"table":{…}}}: the response body of GET_BROKER_RUNTIME_INFO and
  * GET_KVLIST_BY_NAMESPACE.
  */
 public final class TextTable {

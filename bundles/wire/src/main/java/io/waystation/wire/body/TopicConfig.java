@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Settings of a topic: on its own the answer to GET_TOPIC_CONFIG, and in tables the one to
- * GET_ALL_TOPIC_CONFIG.
+ * The settings of a topic. One instance is the response body of GET_TOPIC_CONFIG; a table of them
+ * is the response body of GET_ALL_TOPIC_CONFIG.
  */
 public final class TopicConfig {
 
     /**
-     * Attribute, {@code true} or {@code false}: clients write and read in their own zone as long as
-     * it can be.
+     * The boolean attribute that makes clients write and read in their own zone whenever possible.
      */
     public static final String LOCAL_FIRST = "local.first";
 
@@ -28,7 +27,9 @@ public final class TopicConfig {
     private final Map<String, String> attributes;
 
     /**
-     * @param perm bits of {@code QueueData.PERM_}
+     * Creates topic settings without attributes.
+     *
+     * @param perm a combination of the {@code QueueData.PERM_} bits
      */
     public TopicConfig(
             String topicName, int readQueueNums, int writeQueueNums, int perm, boolean order) {
@@ -51,7 +52,7 @@ public final class TopicConfig {
         this.attributes = Collections.unmodifiableMap(attributes);
     }
 
-    /** The same with an attribute. */
+    /** Returns a copy with the given attribute set. */
     public TopicConfig with(String attribute, String value) {
         Map<String, String> all = new LinkedHashMap<>(attributes);
         all.put(attribute, value);
@@ -68,12 +69,12 @@ public final class TopicConfig {
         attributes = Collections.unmodifiableMap(in.textMap("attributes"));
     }
 
-    /** Reads a body that is one topic. */
+    /** Decodes the settings of one topic. */
     public static TopicConfig decode(byte[] body) {
         return new TopicConfig(JsonReader.object(body));
     }
 
-    /** Reads a body that is a table of topics. */
+    /** Decodes a table of topic settings, by topic name. */
     public static Map<String, TopicConfig> decodeTable(byte[] body) {
         return JsonReader.object(body).map(TABLE, TopicConfig::new);
     }
@@ -87,7 +88,7 @@ public final class TopicConfig {
         return JsonWriter.object(this::write);
     }
 
-    /** The body with all of these, by topic name. */
+    /** Encodes a table of topic settings, by topic name. */
     public static byte[] encodeTable(Map<String, TopicConfig> topics, DataVersion version) {
         Map<String, TopicConfig> copy = new LinkedHashMap<>(topics);
         return JsonWriter.object(
@@ -119,7 +120,7 @@ public final class TopicConfig {
         return writeQueueNums;
     }
 
-    /** Bits of {@code QueueData.PERM_}. */
+    /** Returns the permissions as a combination of the {@code QueueData.PERM_} bits. */
     public int perm() {
         return perm;
     }

@@ -1,6 +1,6 @@
 package io.waystation.wire.body;
 
-/** What is in one queue. */
+/** The offset range and last update time of one queue. */
 public final class TopicOffset {
 
     private final long minOffset;
@@ -13,10 +13,12 @@ public final class TopicOffset {
     }
 
     /**
-     * @param minOffset the first message there is
-     * @param maxOffset the next message to be written
-     * @param lastUpdateMs store time of the last message, epoch ms; 0 if there is none
-     * @param holes offsets between the two that no message has; RocketMQ has no such field
+     * Creates the statistics of a queue that may have offset gaps.
+     *
+     * @param minOffset the offset of the first stored message
+     * @param maxOffset the offset of the next message to be written
+     * @param lastUpdateMs the store time of the last message, in epoch ms; 0 if there is none
+     * @param holes the number of offsets in the range that lie in gaps; RocketMQ has no such field
      */
     public TopicOffset(long minOffset, long maxOffset, long lastUpdateMs, long holes) {
         this.minOffset = minOffset;
@@ -50,7 +52,7 @@ public final class TopicOffset {
         return maxOffset;
     }
 
-    /** How many messages there are. */
+    /** Returns the number of stored messages, excluding offset gaps. */
     public long messageCount() {
         return maxOffset - minOffset - holes;
     }

@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Where a topic is: body of the answer to GET_ROUTEINFO_BY_TOPIC. Clients compare whole routes, so
- * the order of the lists must not change without need.
+ * The response body of GET_ROUTEINFO_BY_TOPIC: a topic's broker groups and queues. Clients compare
+ * whole routes to detect changes, so the order of the lists must be stable.
  */
 public final class TopicRouteData {
 
@@ -61,7 +61,7 @@ public final class TopicRouteData {
         return queues;
     }
 
-    /** {@code broker-a:4;broker-b:4}, or null. */
+    /** Returns the ordered-topic configuration, such as {@code broker-a:4;broker-b:4}, or null. */
     public @Nullable String orderTopicConf() {
         return orderTopicConf;
     }

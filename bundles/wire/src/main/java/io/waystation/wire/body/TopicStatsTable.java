@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Body of the answer to GET_TOPIC_STATS_INFO: what is in each queue of a topic. */
+/** The response body of GET_TOPIC_STATS_INFO: the offset range of each queue of a topic. */
 public final class TopicStatsTable {
 
     private static final String FIELD = "offsetTable";
@@ -14,7 +14,9 @@ public final class TopicStatsTable {
     private final Map<MessageQueue, TopicOffset> queues;
 
     /**
-     * @param putTps messages that are stored in it per second
+     * Creates the statistics.
+     *
+     * @param putTps the topic's incoming rate, in messages per second
      */
     public TopicStatsTable(double putTps, Map<MessageQueue, TopicOffset> queues) {
         this.putTps = putTps;
@@ -36,7 +38,7 @@ public final class TopicStatsTable {
                                 .field(PUT_TPS, putTps));
     }
 
-    /** Messages per second; 0 from brokers before 5.0. */
+    /** Returns the incoming rate in messages per second; 0 from brokers before 5.0. */
     public double putTps() {
         return putTps;
     }

@@ -1,6 +1,6 @@
 package io.waystation.wire.body;
 
-/** Body of the answer to VIEW_BROKER_STATS_DATA: how often something happened lately. */
+/** The response body of VIEW_BROKER_STATS_DATA: the recent totals and rates of one counter. */
 public final class TrafficStats {
 
     private static final int MINUTE_S = 60;
@@ -11,7 +11,7 @@ public final class TrafficStats {
     private final long hour;
     private final long day;
 
-    /** How often in the last minute, hour and day. */
+    /** Creates the statistics from the counts of the last minute, hour and day. */
     public TrafficStats(long minute, long hour, long day) {
         this.minute = minute;
         this.hour = hour;

@@ -1,8 +1,8 @@
 /**
- * JSON bodies. Reading is bounded and tolerant: unknown fields are passed over, missing ones have
- * the protocol's defaults, and the dialect that RocketMQ speaks (objects and bare numbers as keys)
- * is understood. What is written is in the fixed order of the fields, so equal content is equal
- * bytes.
+ * The JSON bodies of requests and responses. Decoding has size limits and is lenient: unknown
+ * fields are skipped, missing ones get the protocol's defaults, and RocketMQ's non-standard keys
+ * (objects and unquoted numbers) are accepted. Encoding uses a fixed field order, so equal content
+ * yields equal bytes.
  */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")

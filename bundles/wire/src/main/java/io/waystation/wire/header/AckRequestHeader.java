@@ -39,7 +39,7 @@ public final class AckRequestHeader {
         return queueId;
     }
 
-    /** POP_CK of the message. */
+    /** Returns the message's receipt, its POP_CK property. */
     public String receipt() {
         return receipt;
     }
@@ -48,12 +48,15 @@ public final class AckRequestHeader {
         return offset;
     }
 
-    /** -1 in ACK_MESSAGE. */
+    /** Returns the new invisibility period, or -1 for ACK_MESSAGE. */
     public long invisibleMs() {
         return invisibleMs;
     }
 
-    /** Whether the next delivery does not count as another attempt; of newer clients. */
+    /**
+     * Returns whether the next delivery is exempt from the attempt count. Only newer clients set
+     * this field.
+     */
     public boolean suspend() {
         return suspend;
     }

@@ -23,7 +23,7 @@ public final class ConsumeStatsRequestHeader {
         return consumerGroup;
     }
 
-    /** All topics of the group if absent or empty. */
+    /** Returns the topic; null or empty selects all topics of the group. */
     public @Nullable String topic() {
         return topic;
     }

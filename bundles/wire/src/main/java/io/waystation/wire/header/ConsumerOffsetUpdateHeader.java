@@ -33,7 +33,7 @@ public final class ConsumerOffsetUpdateHeader {
         return queueId;
     }
 
-    /** The next offset the group will read. */
+    /** Returns the offset of the next message that the group will consume. */
     public long commitOffset() {
         return commitOffset;
     }

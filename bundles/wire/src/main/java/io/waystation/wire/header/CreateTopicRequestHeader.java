@@ -49,7 +49,7 @@ public final class CreateTopicRequestHeader {
         return writeQueueNums;
     }
 
-    /** 4 read, 2 write, 1 inherit. */
+    /** Returns the permission bits: 4 read, 2 write, 1 inherit. */
     public int perm() {
         return perm;
     }
@@ -66,7 +66,7 @@ public final class CreateTopicRequestHeader {
         return order;
     }
 
-    /** Like +key=value,-key. */
+    /** Returns the attribute changes in the form {@code +key=value,-key}, or null. */
     public @Nullable String attributes() {
         return attributes;
     }

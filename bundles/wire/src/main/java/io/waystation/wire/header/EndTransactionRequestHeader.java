@@ -39,17 +39,17 @@ public final class EndTransactionRequestHeader {
         return producerGroup;
     }
 
-    /** queueOffset of the half message. */
+    /** Returns the queue offset of the half message. */
     public long tranStateTableOffset() {
         return tranStateTableOffset;
     }
 
-    /** physicalOffset of the half message. */
+    /** Returns the physical offset of the half message. */
     public long commitLogOffset() {
         return commitLogOffset;
     }
 
-    /** 8 commit, 12 rollback, 0 unknown. */
+    /** Returns the outcome: 8 for commit, 12 for rollback, 0 for unknown. */
     public int commitOrRollback() {
         return commitOrRollback;
     }

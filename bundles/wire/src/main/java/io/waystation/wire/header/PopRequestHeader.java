@@ -47,7 +47,7 @@ public final class PopRequestHeader {
         return topic;
     }
 
-    /** -1: all queues. */
+    /** Returns the queue id, or -1 for all queues. */
     public int queueId() {
         return queueId;
     }
@@ -68,7 +68,7 @@ public final class PopRequestHeader {
         return bornTimeMs;
     }
 
-    /** 0 from the first message, 1 from the last. */
+    /** Returns where a new group starts: 0 for the earliest message, 1 for the latest. */
     public int initMode() {
         return initMode;
     }

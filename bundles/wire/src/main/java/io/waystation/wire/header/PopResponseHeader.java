@@ -41,7 +41,7 @@ public final class PopResponseHeader {
         return new PopResponseHeader(response);
     }
 
-    /** Adds what every such response has. */
+    /** Adds the fields that both responses have. */
     public static RemotingCommand write(
             RemotingCommand response, long popTimeMs, long invisibleMs, int reviveQueue) {
         return response.add(POP_TIME, popTimeMs)
@@ -49,15 +49,18 @@ public final class PopResponseHeader {
                 .add(REVIVE_QUEUE, reviveQueue);
     }
 
-    /** Adds how many more messages there are to be had: every response to POP_MESSAGE has it. */
+    /**
+     * Adds the number of messages that remain available. Every response to POP_MESSAGE needs this
+     * field.
+     */
     public static RemotingCommand writeRest(RemotingCommand response, long rest) {
         return response.add(REST, rest);
     }
 
     /**
-     * Adds which messages the body has.
+     * Adds the offsets of the messages in the body.
      *
-     * @param attempts in ordered POP; else null
+     * @param attempts the previous delivery counts in ordered POP; otherwise null
      */
     public static RemotingCommand writeOffsets(
             RemotingCommand response, List<Offsets> queues, @Nullable String attempts) {
@@ -80,13 +83,15 @@ public final class PopResponseHeader {
                 .addIfPresent(ATTEMPTS, attempts);
     }
 
-    /** The messages of one queue in the body, at least one, ascending. */
+    /** The ascending offsets of one queue's messages in the body. There is at least one. */
     public static final class Offsets {
         private final String retryMark;
         private final int queueId;
         private final List<Long> offsets;
 
         /**
+         * Creates the offset list of one queue.
+         *
          * @param retryMark see {@link io.waystation.wire.message.PopCheck#retryMark}
          */
         public Offsets(String retryMark, int queueId, List<Long> offsets) {
@@ -117,10 +122,10 @@ public final class PopResponseHeader {
     }
 
     /**
-     * The lowest offset in the body of one queue.
+     * Returns the lowest offset among one queue's messages in the body.
      *
      * @param retryMark see {@link io.waystation.wire.message.PopCheck#retryMark}
-     * @throws WireException if the body has nothing of that queue
+     * @throws WireException if the body has no message of that queue
      */
     public long startOffset(String retryMark, int queueId) {
         String queue = retryMark + ' ' + queueId + ' ';
@@ -137,7 +142,7 @@ public final class PopResponseHeader {
         return offsets;
     }
 
-    /** How often messages were given out before, in ordered POP. */
+    /** Returns the encoded previous delivery counts in ordered POP, or null. */
     public @Nullable String attempts() {
         return attempts;
     }

@@ -60,7 +60,7 @@ public final class PullRequestHeader {
         return queueId;
     }
 
-    /** The offset to read from. */
+    /** Returns the offset to read from. */
     public long queueOffset() {
         return queueOffset;
     }
@@ -69,22 +69,27 @@ public final class PullRequestHeader {
         return maxMsgNums;
     }
 
-    /** The bound the client sets on the body, in bytes; the largest int if it sets none. */
+    /**
+     * Returns the client's limit on the body size in bytes, or {@code Integer.MAX_VALUE} if it sets
+     * none.
+     */
     public int maxMsgBytes() {
         return maxMsgBytes;
     }
 
-    /** Valid if {@link #commitsOffset}. */
+    /** Returns the offset to commit, which is valid only if {@link #commitsOffset} is true. */
     public long commitOffset() {
         return commitOffset;
     }
 
-    /** How long the answer may be held back when there is nothing, if {@link #maySuspend}. */
+    /** Returns the long-poll timeout, which applies only if {@link #maySuspend} is true. */
     public long suspendTimeoutMillis() {
         return suspendTimeoutMillis;
     }
 
-    /** The filter expression; counts if {@link #carriesSubscription}. */
+    /**
+     * Returns the filter expression, which applies only if {@link #carriesSubscription} is true.
+     */
     public @Nullable String subscription() {
         return subscription;
     }
@@ -93,12 +98,12 @@ public final class PullRequestHeader {
         return subVersion;
     }
 
-    /** TAG or SQL92. */
+    /** Returns TAG or SQL92. */
     public String expressionType() {
         return expressionType;
     }
 
-    /** True if {@link #commitOffset} is to be stored too. */
+    /** Returns whether this pull also commits {@link #commitOffset}. */
     public boolean commitsOffset() {
         return (sysFlag & COMMIT_OFFSET) != 0;
     }
@@ -107,7 +112,7 @@ public final class PullRequestHeader {
         return (sysFlag & SUSPEND) != 0;
     }
 
-    /** True if this request's subscription counts, not the heartbeat's. */
+    /** Returns whether this request's subscription overrides the one from the heartbeat. */
     public boolean carriesSubscription() {
         return (sysFlag & SUBSCRIPTION) != 0;
     }

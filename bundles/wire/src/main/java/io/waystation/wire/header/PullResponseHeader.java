@@ -27,9 +27,10 @@ public final class PullResponseHeader {
     }
 
     /**
-     * Adds the fields to a response; clients need all of them with codes 0, 19, 20 and 21.
+     * Adds the fields to a response. Clients require all of them for response codes 0, 19, 20 and
+     * 21.
      *
-     * @param suggestedBrokerId where to pull next: 0 the master
+     * @param suggestedBrokerId the broker id for the next pull; 0 is the master
      */
     public static RemotingCommand write(
             RemotingCommand response,
@@ -55,7 +56,7 @@ public final class PullResponseHeader {
         return minOffset;
     }
 
-    /** The next offset to be written. */
+    /** Returns the offset of the next message to be written. */
     public long maxOffset() {
         return maxOffset;
     }

@@ -49,7 +49,7 @@ public final class QueryMessageRequestHeader {
         return endTimestampMs;
     }
 
-    /** True: the key is a UNIQ_KEY. */
+    /** Returns whether the key is a producer-assigned message id (UNIQ_KEY). */
     public boolean uniqueKey() {
         return uniqueKey;
     }

@@ -27,7 +27,7 @@ public final class QueueRequestHeader {
         return queueId;
     }
 
-    /** False: also count what is not committed. */
+    /** Returns whether only committed messages are counted. */
     public boolean committed() {
         return committed;
     }

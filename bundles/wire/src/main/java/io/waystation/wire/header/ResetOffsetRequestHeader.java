@@ -33,7 +33,7 @@ public final class ResetOffsetRequestHeader {
         return group;
     }
 
-    /** -1: the end of the queue. */
+    /** Returns the time to reset to, or -1 for the end of the queue. */
     public long timestampMs() {
         return timestampMs;
     }
@@ -42,12 +42,12 @@ public final class ResetOffsetRequestHeader {
         return force;
     }
 
-    /** -1: all queues. */
+    /** Returns the queue id, or -1 for all queues. */
     public int queueId() {
         return queueId;
     }
 
-    /** -1: by timestamp. */
+    /** Returns the offset to reset to, or -1 to use the timestamp. */
     public long offset() {
         return offset;
     }

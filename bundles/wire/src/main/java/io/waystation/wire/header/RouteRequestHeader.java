@@ -7,17 +7,18 @@ import org.jspecify.annotations.Nullable;
 /** Header of GET_ROUTEINFO_BY_TOPIC, with the zone a client may declare. */
 public final class RouteRequestHeader {
 
-    /** On any request of a client that declares its zone. */
+    /** The field in which a client declares its zone. It can appear on any request. */
     public static final String ZONE_NAME = "__ZONE_NAME";
 
     /**
-     * Ours: {@code true} = tell me on this connection when I should ask again. RocketMQ's name
-     * servers pass over it.
+     * A Waystation field that, if {@code true}, subscribes this connection to route change
+     * notifications. RocketMQ's name servers ignore it.
      */
     public static final String WATCH = "watch";
 
     /**
-     * Code of the request that tells so, with the {@code topic}; RocketMQ has none of that number.
+     * The request code of a route change notification, which has a {@code topic} field. RocketMQ
+     * does not use this code.
      */
     public static final int CHANGED = 9001;
 
@@ -45,12 +46,12 @@ public final class RouteRequestHeader {
         return acceptStandardJsonOnly;
     }
 
-    /** The client's zone, if it declares one. */
+    /** Returns the client's zone, or null if it declares none. */
     public @Nullable String zoneName() {
         return zoneName;
     }
 
-    /** True if the client wants only its zone. */
+    /** Returns whether the client requests only the brokers in its zone. */
     public boolean zoneMode() {
         return zoneMode;
     }

@@ -29,12 +29,15 @@ public final class SearchOffsetRequestHeader {
         return queueId;
     }
 
-    /** Store time, epoch ms. */
+    /** Returns the store time to search for, in epoch ms. */
     public long timestampMs() {
         return timestampMs;
     }
 
-    /** LOWER: first message at or after; UPPER: last at or before. */
+    /**
+     * Returns LOWER for the first message at or after the time, or UPPER for the last message at or
+     * before it.
+     */
     public String boundaryType() {
         return boundaryType;
     }

@@ -35,7 +35,7 @@ public final class SendBackRequestHeader {
         return group;
     }
 
-    /** Below 0: to the dead-letter queue. */
+    /** Returns the delay level. A negative level sends the message to the dead-letter queue. */
     public int delayLevel() {
         return delayLevel;
     }
@@ -48,7 +48,7 @@ public final class SendBackRequestHeader {
         return originTopic;
     }
 
-    /** -1 if the client does not say. */
+    /** Returns the maximum number of retries, or -1 if the client does not specify it. */
     public int maxReconsumeTimes() {
         return maxReconsumeTimes;
     }

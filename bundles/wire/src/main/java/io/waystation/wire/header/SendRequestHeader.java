@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 public final class SendRequestHeader {
 
     /**
-     * Remark of a send that only the group's master is to take: a replica that is not refuses it
-     * instead of passing it on.
+     * The remark that marks a send as master-only. Any other replica refuses the send instead of
+     * forwarding it.
      */
     public static final String FOR_MASTER = "for the master";
 
@@ -67,7 +67,7 @@ public final class SendRequestHeader {
         return new SendRequestHeader(request, names(request));
     }
 
-    /** The topic alone. */
+    /** Reads only the topic of a send request. */
     public static String topic(RemotingCommand request) {
         return request.requiredText(names(request)[1]);
     }
@@ -87,37 +87,40 @@ public final class SendRequestHeader {
         return topic;
     }
 
-    /** The topic whose settings an unknown topic is made with. */
+    /** Returns the template topic whose settings are used to auto-create an unknown topic. */
     public String defaultTopic() {
         return defaultTopic;
     }
 
-    /** How many queues the producer would like a new topic to have. */
+    /** Returns the number of queues that the producer requests for an auto-created topic. */
     public int defaultTopicQueueNums() {
         return defaultTopicQueueNums;
     }
 
-    /** Below 0: the broker chooses. */
+    /** Returns the queue id. If it is negative, the broker selects a queue. */
     public int queueId() {
         return queueId;
     }
 
-    /** See {@link io.waystation.wire.message.SysFlag}. */
+    /** Returns the system flag; see {@link io.waystation.wire.message.SysFlag}. */
     public int sysFlag() {
         return sysFlag;
     }
 
-    /** Epoch ms. */
+    /** Returns the message's creation time, in epoch ms. */
     public long bornTimestamp() {
         return bornTimestamp;
     }
 
-    /** The user's flag. */
+    /** Returns the application-defined flag. */
     public int flag() {
         return flag;
     }
 
-    /** The property block in place: see {@link io.waystation.wire.message.MessageProperties}. */
+    /**
+     * Returns a view of the property block; see {@link
+     * io.waystation.wire.message.MessageProperties}.
+     */
     public ByteBuffer properties() {
         return properties;
     }
@@ -130,12 +133,12 @@ public final class SendRequestHeader {
         return unitMode;
     }
 
-    /** -1 if the producer does not say. */
+    /** Returns the maximum number of retries, or -1 if the producer does not specify it. */
     public int maxReconsumeTimes() {
         return maxReconsumeTimes;
     }
 
-    /** True if the body is a {@link io.waystation.wire.message.BatchBody}. */
+    /** Returns whether the body is a {@link io.waystation.wire.message.BatchBody}. */
     public boolean batch() {
         return batch;
     }

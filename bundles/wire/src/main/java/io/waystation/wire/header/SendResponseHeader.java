@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Header of the response to a send. */
 public final class SendResponseHeader {
 
-    /** Field of a message that waits for its time; see {@code RecallHandle}. */
+    /** The field that holds the {@code RecallHandle} of a scheduled message. */
     public static final String RECALL_HANDLE = "recallHandle";
 
     private static final String MSG_ID = "msgId";
@@ -36,8 +36,8 @@ public final class SendResponseHeader {
     /**
      * Adds the fields to a response.
      *
-     * @param messageId offsetMsgId; of a batch all of them, joined by commas
-     * @param queueOffset of a batch: of its first message
+     * @param messageId the offset message id; for a batch, all ids separated by commas
+     * @param queueOffset the message's offset; for a batch, the first message's
      * @param transactionId the message's UNIQ_KEY
      */
     public static RemotingCommand write(
@@ -46,7 +46,7 @@ public final class SendResponseHeader {
             int queueId,
             long queueOffset,
             @Nullable String transactionId) {
-        // Clients read the last two without looking whether they are there.
+        // Clients read MSG_REGION and TRACE_ON without checking that they are present.
         return response.add(MSG_ID, messageId)
                 .add(QUEUE_ID, queueId)
                 .add(QUEUE_OFFSET, queueOffset)
@@ -55,7 +55,7 @@ public final class SendResponseHeader {
                 .add("TRACE_ON", "true");
     }
 
-    /** For a send that is refused: the fields that clients read in any case. */
+    /** Adds the fields that clients read even when a send is refused. */
     public static RemotingCommand writeRefused(RemotingCommand response) {
         return response.add("MSG_REGION", "DefaultRegion").add("TRACE_ON", "true");
     }

@@ -1,15 +1,20 @@
 package io.waystation.wire.header;
 
 /**
- * Our own fields of requests for the settings of all topics or consumer groups, so that a table
- * only comes when something in it has changed. RocketMQ's brokers do not look at them.
+ * The Waystation-specific header fields that make requests for all topic or consumer group settings
+ * conditional, so that an unchanged table is not resent. RocketMQ's brokers ignore them.
  */
 public final class SettingsVersion {
 
-    /** In the request: the version that the asker has, or a negative number. */
+    /**
+     * The request field with the version that the client has, or a negative number if it has none.
+     */
     public static final String KNOWN = "knownVersion";
 
-    /** In the answer, which has no body when that version is still the last. */
+    /**
+     * The response field with the current version. The response has no body if the client's version
+     * is current.
+     */
     public static final String NOW = "settingsVersion";
 
     private SettingsVersion() {}

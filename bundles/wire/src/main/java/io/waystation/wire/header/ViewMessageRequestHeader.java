@@ -23,7 +23,7 @@ public final class ViewMessageRequestHeader {
         return physicalOffset;
     }
 
-    /** 5.x clients only. */
+    /** Returns the topic, which only 5.x clients send. */
     public @Nullable String topic() {
         return topic;
     }

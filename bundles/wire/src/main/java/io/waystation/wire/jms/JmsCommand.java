@@ -16,13 +16,19 @@ public enum JmsCommand {
     LIST_SUBSCRIPTIONS,
     /** Deletes a durable subscription that has no consumers: {@code id}. */
     DELETE_SUBSCRIPTION,
-    /** Works like {@link JmsOperation#BROWSE}. */
+    /** Reads a page of a queue, like {@link JmsOperation#BROWSE}. */
     BROWSE,
-    /** Deletes waiting messages: {@code DESTINATION, [SELECTOR]}. Returns {@code COUNT}. */
+    /** Deletes queued messages: {@code DESTINATION, [SELECTOR]}. Returns {@code COUNT}. */
     PURGE,
-    /** Like {@link #PURGE}, but moves a queue's messages to the queue {@code target}. */
+    /**
+     * Moves a queue's messages to the queue {@code target}. Otherwise it has the fields of {@link
+     * #PURGE}.
+     */
     MOVE,
-    /** Like {@link #PURGE}, but returns dead letters to the queue or subscription they left. */
+    /**
+     * Returns dead letters to their original queue or subscription. It has the fields of {@link
+     * #PURGE}.
+     */
     RETRY,
     /** Returns the XA branches in doubt as {@code ITEMS}. */
     LIST_TRANSACTIONS,

@@ -9,37 +9,43 @@ public enum JmsError {
     RECONNECT(ResponseCode.SERVICE_NOT_AVAILABLE),
     /** The broker is too old or its upgrade is not finalized: {@code JMSException}. */
     UNSUPPORTED(ResponseCode.REQUEST_CODE_NOT_SUPPORTED),
-    /** {@code JMSSecurityException}. */
+    /** The user lacks a permission or is not authenticated: {@code JMSSecurityException}. */
     SECURITY(ResponseCode.NO_PERMISSION),
     /** The request is malformed: {@code JMSException}, {@code XAER_INVAL}. */
     INVALID_REQUEST(ResponseCode.INVALID_PARAMETER),
-    /** Any other failure: {@code JMSException}, {@code XAER_RMERR}. */
+    /** Any other failure: {@code JMSException}, {@code XAER_RMFAIL}. */
     INTERNAL(ResponseCode.SYSTEM_ERROR),
     /** The connection cannot be resumed. The outcome of its unanswered requests is unknown. */
     CONNECTION_UNKNOWN(21000),
-    /** {@code InvalidClientIDException}. */
+    /** The client id is invalid or in use: {@code InvalidClientIDException}. */
     INVALID_CLIENT_ID(21001),
     /** No such destination or durable subscription: {@code InvalidDestinationException}. */
     INVALID_DESTINATION(21002),
-    /** {@code InvalidSelectorException}. */
+    /** The message selector is invalid: {@code InvalidSelectorException}. */
     INVALID_SELECTOR(21003),
-    /** {@code IllegalStateException}, {@code XAER_PROTO}. */
+    /**
+     * The request is not allowed in the current state: {@code IllegalStateException}, {@code
+     * XAER_PROTO}.
+     */
     ILLEGAL_STATE(21004),
     /** The destination or disk is full; a new request may succeed later. */
     FULL(21005),
     /** A size or count limit was exceeded: {@code ResourceAllocationException}. */
     LIMIT_EXCEEDED(21006),
-    /** {@code TransactionRolledBackException}, {@code XA_RBROLLBACK}. */
+    /**
+     * The transaction was rolled back: {@code TransactionRolledBackException}, {@code
+     * XA_RBROLLBACK}.
+     */
     ROLLED_BACK(21007),
     /** The message whose chunk was requested is no longer there. */
     MESSAGE_GONE(21008),
-    /** {@code XAER_NOTA}. */
+    /** The XA branch is unknown: {@code XAER_NOTA}. */
     XID_UNKNOWN(21009),
-    /** {@code XAER_DUPID}. */
+    /** The XA branch already exists: {@code XAER_DUPID}. */
     XID_DUPLICATE(21010),
-    /** {@code XA_HEURCOM}. */
+    /** The XA branch was committed heuristically: {@code XA_HEURCOM}. */
     HEURISTIC_COMMIT(21011),
-    /** {@code XA_HEURRB}. */
+    /** The XA branch was rolled back heuristically: {@code XA_HEURRB}. */
     HEURISTIC_ROLLBACK(21012);
 
     private final int code;

@@ -23,13 +23,16 @@ public final class JmsField<T> {
     /** {@code JMSMessageID}, including its {@code ID:} prefix. */
     public static final JmsField<String> MESSAGE_ID = define(2, "MESSAGE_ID", FieldType.TEXT);
 
-    /** {@code JMSTimestamp}. */
+    /** The {@code JMSTimestamp} header. */
     public static final JmsField<Long> TIMESTAMP = define(3, "TIMESTAMP", FieldType.LONG);
 
     /** {@code JMSPriority}, 0 to 9; 4 if absent. */
     public static final JmsField<Integer> PRIORITY = define(4, "PRIORITY", FieldType.INT);
 
-    /** Whether the delivery mode is {@code NON_PERSISTENT}. The broker stores both modes. */
+    /**
+     * True if the delivery mode is {@code NON_PERSISTENT}. The broker stores messages of both
+     * modes.
+     */
     public static final JmsField<Boolean> NON_PERSISTENT =
             define(5, "NON_PERSISTENT", FieldType.FLAG);
 
@@ -43,10 +46,10 @@ public final class JmsField<T> {
     public static final JmsField<String> CORRELATION_ID =
             define(8, "CORRELATION_ID", FieldType.TEXT);
 
-    /** {@code JMSReplyTo}. */
+    /** The {@code JMSReplyTo} header. */
     public static final JmsField<JmsAddress> REPLY_TO = define(10, "REPLY_TO", FieldType.ADDRESS);
 
-    /** {@code JMSType}. */
+    /** The {@code JMSType} header. */
     public static final JmsField<String> TYPE = define(11, "TYPE", FieldType.TEXT);
 
     /** Message properties, including {@code JMSXGroupID}; see {@link JmsValues} for the types. */
@@ -70,13 +73,19 @@ public final class JmsField<T> {
     /** A random connection id chosen by the client, at most 64 characters. */
     public static final JmsField<String> CONNECTION = define(32, "CONNECTION", FieldType.TEXT);
 
-    /** Increases with every {@code CONNECT} of a connection; fences its older sockets. */
+    /**
+     * A counter that increases with every {@code CONNECT} of a connection, and fences its older
+     * sockets.
+     */
     public static final JmsField<Long> ATTEMPT = define(33, "ATTEMPT", FieldType.LONG);
 
-    /** Starts at 1 and increases whenever the connection loses its resources. */
+    /**
+     * The connection's epoch, which starts at 1 and increases whenever the connection loses its
+     * resources.
+     */
     public static final JmsField<Long> EPOCH = define(34, "EPOCH", FieldType.LONG);
 
-    /** The number of a once-only request. */
+    /** The sequence number by which the broker deduplicates a retried request. */
     public static final JmsField<Long> SEQUENCE = define(35, "SEQUENCE", FieldType.LONG);
 
     /** The JMS client id. */
@@ -117,13 +126,13 @@ public final class JmsField<T> {
     /** The name of a subscription or resource manager. */
     public static final JmsField<String> NAME = define(47, "NAME", FieldType.TEXT);
 
-    /** Whether a subscription outlives its consumers. */
+    /** True if the subscription outlives its consumers. */
     public static final JmsField<Boolean> DURABLE = define(48, "DURABLE", FieldType.FLAG);
 
-    /** Whether a subscription may have several consumers. */
+    /** True if the subscription may have several consumers. */
     public static final JmsField<Boolean> SHARED = define(49, "SHARED", FieldType.FLAG);
 
-    /** Whether a subscription skips messages from its own connection or client id. */
+    /** True if the subscription skips messages from its own connection or client id. */
     public static final JmsField<Boolean> NO_LOCAL = define(50, "NO_LOCAL", FieldType.FLAG);
 
     /** A number of messages. */
@@ -132,7 +141,7 @@ public final class JmsField<T> {
     /** A number of bytes. */
     public static final JmsField<Long> BYTES = define(52, "BYTES", FieldType.LONG);
 
-    /** Whether unused credit is withdrawn. */
+    /** True to withdraw the consumer's unused credit. */
     public static final JmsField<Boolean> DRAIN = define(53, "DRAIN", FieldType.FLAG);
 
     /** An opaque position in a queue or list. */
@@ -144,13 +153,13 @@ public final class JmsField<T> {
     /** An Xid: int32 format id, int8 length of the global id, global id, branch qualifier. */
     public static final JmsField<byte[]> XID = define(56, "XID", FieldType.BYTES);
 
-    /** {@code TMJOIN} or {@code TMRESUME}. */
+    /** True if an XA start has the flag {@code TMJOIN} or {@code TMRESUME}. */
     public static final JmsField<Boolean> JOIN = define(57, "JOIN", FieldType.FLAG);
 
-    /** {@code TMFAIL}. */
+    /** True if an XA end has the flag {@code TMFAIL}. */
     public static final JmsField<Boolean> FAILED = define(58, "FAILED", FieldType.FLAG);
 
-    /** {@code TMONEPHASE}. */
+    /** True for a one-phase XA commit ({@code TMONEPHASE}). */
     public static final JmsField<Boolean> ONE_PHASE = define(59, "ONE_PHASE", FieldType.FLAG);
 
     /** The timeout of an unprepared XA branch; absent or 0 for five minutes. */

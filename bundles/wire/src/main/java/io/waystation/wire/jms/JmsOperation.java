@@ -66,7 +66,8 @@ public enum JmsOperation {
     OPEN_CONSUMER(21009, true),
 
     /**
-     * Does what {@link #RECALL} does and closes the consumer: {@code CONSUMER, [LAST_DELIVERY]}.
+     * Recalls prefetched messages like {@link #RECALL}, and closes the consumer: {@code CONSUMER,
+     * [LAST_DELIVERY]}.
      */
     CLOSE_CONSUMER(21010, true),
 
@@ -86,9 +87,10 @@ public enum JmsOperation {
     RECALL(21012, true),
 
     /**
-     * One-way, from the broker: {@code ITEMS}, each with {@code CONSUMER, DELIVERY_ID,
-     * DELIVERY_COUNT, MESSAGE, [EXPIRATION]}. This expiration overrides the envelope's, since dead
-     * letters do not expire. The client acknowledges messages that expire in its buffer.
+     * Pushes messages from the broker, one-way: {@code ITEMS}, each with {@code CONSUMER,
+     * DELIVERY_ID, DELIVERY_COUNT, MESSAGE, [EXPIRATION]}. This expiration overrides the
+     * envelope's, since dead letters do not expire. The client acknowledges messages that expire in
+     * its buffer.
      */
     DELIVER(21013, false),
 
@@ -135,7 +137,10 @@ public enum JmsOperation {
      */
     XA_END(21020, true),
 
-    /** Prepares a branch: {@code XID}. This and the following work from any connection. */
+    /**
+     * Prepares a branch: {@code XID}. Prepare, commit, rollback, forget and recover work from any
+     * connection.
+     */
     XA_PREPARE(21021, true),
 
     /** Commits a branch: {@code XID, [ONE_PHASE]}. */

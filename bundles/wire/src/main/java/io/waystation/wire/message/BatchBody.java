@@ -3,8 +3,9 @@ package io.waystation.wire.message;
 import java.nio.ByteBuffer;
 
 /**
- * Steps over the messages in the body of a batch send: {@code int32 size, int32 magic, int32 crc,
- * int32 flag, int32 bodyLength, body, int16 propertiesLength, properties}. Not thread-safe.
+ * A cursor over the messages in the body of a batch send. Each is encoded as {@code int32 size,
+ * int32 magic, int32 crc, int32 flag, int32 bodyLength, body, int16 propertiesLength, properties}.
+ * Not thread-safe.
  */
 public final class BatchBody {
 
@@ -20,7 +21,9 @@ public final class BatchBody {
     private int propertiesAt;
     private int propertiesLength;
 
-    /** Over the bytes between position and limit, which stay. */
+    /**
+     * Creates a cursor over the buffer's remaining bytes, without changing its position or limit.
+     */
     public BatchBody(ByteBuffer batch) {
         in = batch.slice();
     }
@@ -28,8 +31,8 @@ public final class BatchBody {
     /**
      * Moves to the next message.
      *
-     * @return false behind the last one
-     * @throws MessageFormatException if the bytes are cut short or lengths do not add up
+     * @return false after the last one
+     * @throws MessageFormatException if the message is truncated or its lengths are inconsistent
      */
     public boolean next() {
         int left = in.limit() - next;
@@ -54,17 +57,17 @@ public final class BatchBody {
         return true;
     }
 
-    /** The user's flag of the current message. */
+    /** Returns the application-defined flag of the current message. */
     public int flag() {
         return in.getInt(start + FLAG);
     }
 
-    /** The body of the current message in place. */
+    /** Returns a view of the current message's body. */
     public ByteBuffer body() {
         return slice(start + BODY, bodyLength);
     }
 
-    /** The property block of the current message in place. */
+    /** Returns a view of the current message's property block. */
     public ByteBuffer properties() {
         return slice(propertiesAt, propertiesLength);
     }

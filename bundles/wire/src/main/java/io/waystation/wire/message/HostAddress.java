@@ -22,7 +22,7 @@ public final class HostAddress {
     }
 
     /**
-     * The address of a socket.
+     * Converts a socket address.
      *
      * @throws IllegalArgumentException if it is not resolved
      */
@@ -51,7 +51,7 @@ public final class HostAddress {
         return ip.length == V6_BYTES - Integer.BYTES;
     }
 
-    /** Bytes in a message: 8 or 20. */
+    /** Returns the encoded size in bytes: 8 for IPv4, 20 for IPv6. */
     public int length() {
         return ip.length + Integer.BYTES;
     }
@@ -60,7 +60,7 @@ public final class HostAddress {
         return port;
     }
 
-    /** The same as a socket address; an IPv4 address mapped into IPv6 becomes IPv4. */
+    /** Converts this address to a socket address. An IPv4-mapped IPv6 address becomes IPv4. */
     public InetSocketAddress toSocketAddress() {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(ip), port);
@@ -81,7 +81,7 @@ public final class HostAddress {
         return 31 * Arrays.hashCode(ip) + port;
     }
 
-    /** {@code 10.0.0.1:10911} or {@code [::1]:10911}. */
+    /** Returns the address in the form {@code 10.0.0.1:10911} or {@code [::1]:10911}. */
     @Override
     public String toString() {
         InetAddress address = toSocketAddress().getAddress();

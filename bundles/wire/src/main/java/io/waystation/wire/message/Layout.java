@@ -1,12 +1,15 @@
 package io.waystation.wire.message;
 
-/** Where the fields of a stored message are, as long as no host of variable length precedes. */
+/**
+ * The field offsets of a stored message. They are absolute up to the born host, whose length
+ * varies.
+ */
 final class Layout {
 
-    /** Topic length in one byte. */
+    /** The magic number of a message whose topic length takes one byte. */
     static final int MAGIC_V1 = 0xDAA320A7;
 
-    /** Topic length in two bytes. */
+    /** The magic number of a message whose topic length takes two bytes. */
     static final int MAGIC_V2 = 0xDAA320AB;
 
     static final int TOTAL_SIZE = 0;
@@ -20,14 +23,17 @@ final class Layout {
     static final int BORN_TIMESTAMP = 40;
     static final int BORN_HOST = 48;
 
-    /** Behind the store host, relative to its end. */
+    /**
+     * The offset of the retry count. This offset and the next three are relative to the end of the
+     * store host.
+     */
     static final int RECONSUME_TIMES = 0;
 
     static final int PREPARED_OFFSET = 4;
     static final int BODY_LENGTH = 12;
     static final int BODY = 16;
 
-    /** Everything but hosts, body, topic with its length, and properties. */
+    /** The size of a message excluding its hosts, body, topic, topic length and properties. */
     static final int FIXED_BYTES = BORN_HOST + Long.BYTES + BODY + Short.BYTES;
 
     static final int TOPIC_V1_BYTES_MAX = 127;

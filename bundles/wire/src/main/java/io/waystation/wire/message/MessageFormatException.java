@@ -3,7 +3,7 @@ package io.waystation.wire.message;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 
-/** Bytes that are not a message, a batch or a property block; answered with MESSAGE_ILLEGAL. */
+/** Signals a malformed message, batch or property block. The response code is MESSAGE_ILLEGAL. */
 public final class MessageFormatException extends WireException {
 
     private static final long serialVersionUID = 1L;

@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Property blocks in place: {@code name \u0001 value \u0002} repeated, the last \u0002 may be
- * missing. An entry without \u0001 is no property and is passed over, as clients do. When a name
- * occurs twice the last one counts. Stateless.
+ * Reads property blocks without decoding them completely. Each entry is a name, the byte 0x01, a
+ * value and the byte 0x02; the final 0x02 may be missing. An entry without 0x01 is skipped, as in
+ * RocketMQ's clients. If a name occurs twice, the last occurrence wins. Stateless.
  */
 public final class MessageProperties {
 
@@ -19,12 +19,14 @@ public final class MessageProperties {
 
     private MessageProperties() {}
 
-    /** The value of one property of the block between position and limit, or null. */
+    /**
+     * Returns a property's value from the block between the buffer's position and limit, or null.
+     */
     public static @Nullable String get(ByteBuffer block, String name) {
         return get(block, block.position(), block.remaining(), name);
     }
 
-    /** The value of one property of the block at those bytes, or null. */
+    /** Returns a property's value from the block in the given byte range, or null. */
     public static @Nullable String get(ByteBuffer in, int start, int length, String name) {
         long found = find(in, start, length, name);
         if (found < 0) {
@@ -38,12 +40,15 @@ public final class MessageProperties {
         return new String(value, StandardCharsets.UTF_8);
     }
 
-    /** Whether the block between position and limit has that property. */
+    /** Returns whether the block between the buffer's position and limit has the property. */
     public static boolean has(ByteBuffer block, String name) {
         return find(block, block.position(), block.remaining(), name) >= 0;
     }
 
-    /** {@link String#hashCode} of a property's value, 0 without: ASCII needs no string for it. */
+    /**
+     * Returns the {@link String#hashCode} of a property's value, or 0 if it is absent. An ASCII
+     * value is hashed without allocation.
+     */
     static int hashOf(ByteBuffer in, int start, int length, String name) {
         long found = find(in, start, length, name);
         if (found < 0) {
@@ -62,7 +67,10 @@ public final class MessageProperties {
         return hash;
     }
 
-    /** Start of the value in the upper, its length in the lower 32 bits; -1 if there is none. */
+    /**
+     * Returns the value's start in the upper 32 bits and its length in the lower 32 bits, or -1 if
+     * the property is absent.
+     */
     private static long find(ByteBuffer in, int start, int length, String name) {
         int end = start + length;
         long found = -1;
@@ -95,7 +103,7 @@ public final class MessageProperties {
         return true;
     }
 
-    /** All properties of the block between position and limit, in its order. */
+    /** Decodes all properties between the buffer's position and limit, in their stored order. */
     public static Map<String, String> toMap(ByteBuffer block) {
         Map<String, String> properties = new LinkedHashMap<>();
         String text = StandardCharsets.UTF_8.decode(block.duplicate()).toString();
@@ -112,7 +120,7 @@ public final class MessageProperties {
         return properties;
     }
 
-    /** The block of these properties, in their order. */
+    /** Encodes properties as a block, in the map's iteration order. */
     public static ByteBuffer ofMap(Map<String, String> properties) {
         PropertiesWriter writer = new PropertiesWriter();
         for (Map.Entry<String, String> property : properties.entrySet()) {

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 /**
- * Encodes messages straight into a buffer. One writer is used again and again: {@link #reset}, set
- * what there is, {@link #write}. Offsets and store time may be set later in the encoded bytes, see
- * {@link StoredMessage#stamp}. Not thread-safe.
+ * Encodes messages directly into a buffer. A writer is reusable: call {@link #reset}, set the
+ * fields, then call {@link #write}. Offsets and store time can be patched into the encoded bytes
+ * later with {@link StoredMessage#stamp}. Not thread-safe.
  */
 public final class MessageWriter {
 
@@ -30,7 +30,7 @@ public final class MessageWriter {
     private ByteBuffer body = NOTHING;
     private ByteBuffer properties = NOTHING;
 
-    /** Forgets the last message. */
+    /** Resets all fields to their defaults. */
     public MessageWriter reset() {
         topic = new byte[0];
         queueId = 0;
@@ -46,7 +46,7 @@ public final class MessageWriter {
         return this;
     }
 
-    /** Takes everything from a message, whose buffer must stay as it is until the write. */
+    /** Copies all fields from a message, whose buffer must not change until {@link #write}. */
     public MessageWriter copy(StoredMessage from) {
         topic = from.topicBytes();
         queueId = from.queueId();
@@ -66,7 +66,7 @@ public final class MessageWriter {
         return topic(name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The topic in UTF-8; the array is not copied. */
+    /** Sets the topic from its UTF-8 bytes. The array is not copied. */
     public MessageWriter topic(byte[] name) {
         topic = name;
         return this;
@@ -77,33 +77,36 @@ public final class MessageWriter {
         return this;
     }
 
-    /** The user's flag. */
+    /** Sets the application-defined flag. */
     public MessageWriter flag(int value) {
         flag = value;
         return this;
     }
 
-    /** Position in the queue, and the locator of the message in its broker group. */
+    /**
+     * Sets the queue offset and the physical offset, which locates the message in its broker
+     * group's log.
+     */
     public MessageWriter offsets(long inQueue, long physical) {
         queueOffset = inQueue;
         physicalOffset = physical;
         return this;
     }
 
-    /** See {@link SysFlag}; the address-family bits are set from the hosts. */
+    /** Sets the {@link SysFlag} bits. The address-family bits are derived from the hosts. */
     public MessageWriter sysFlag(int bits) {
         sysFlag = bits;
         return this;
     }
 
-    /** When (epoch ms) and where the producer made the message. */
+    /** Sets the creation time in epoch ms and the producer's address. */
     public MessageWriter born(long timestampMs, HostAddress host) {
         bornTimestamp = timestampMs;
         bornHost = host;
         return this;
     }
 
-    /** When (epoch ms) the broker stored the message, and the address it is found at. */
+    /** Sets the store time in epoch ms and the address of the broker that has the message. */
     public MessageWriter stored(long timestampMs, HostAddress host) {
         storeTimestamp = timestampMs;
         storeHost = host;
@@ -120,19 +123,19 @@ public final class MessageWriter {
         return this;
     }
 
-    /** The body as it is sent; position and limit stay. */
+    /** Sets the body as it is sent. The buffer's position and limit are not changed. */
     public MessageWriter body(ByteBuffer bytes) {
         body = bytes;
         return this;
     }
 
-    /** The property block as it is sent; position and limit stay. */
+    /** Sets the encoded property block. The buffer's position and limit are not changed. */
     public MessageWriter properties(ByteBuffer bytes) {
         properties = bytes;
         return this;
     }
 
-    /** Bytes that {@link #write} will take. */
+    /** Returns the number of bytes that {@link #write} will write. */
     public int size() {
         int topicLength = topic.length > Layout.TOPIC_V1_BYTES_MAX ? Short.BYTES : Byte.BYTES;
         return Layout.FIXED_BYTES
@@ -145,10 +148,11 @@ public final class MessageWriter {
     }
 
     /**
-     * Writes the message at the buffer's position, which moves behind it.
+     * Writes the message at the buffer's position, and advances the position.
      *
-     * @return the bytes written
-     * @throws MessageFormatException if topic or properties are too long; nothing is written then
+     * @return the number of bytes written
+     * @throws MessageFormatException if the topic or properties are too long; nothing is written
+     *     then
      * @throws java.nio.BufferOverflowException if the buffer is too small
      */
     public int write(ByteBuffer out) {

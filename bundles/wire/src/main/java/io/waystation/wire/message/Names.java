@@ -9,7 +9,7 @@ public final class Names {
     public static final String DLQ_PREFIX = "%DLQ%";
     public static final String REPLY_SUFFIX = "REPLY_TOPIC";
 
-    /** Its route is what producers make unknown topics from. */
+    /** The template topic, from whose route producers derive the route of an auto-created topic. */
     public static final String AUTO_CREATE_TOPIC = "TBW102";
 
     public static final String SCHEDULE_TOPIC = "SCHEDULE_TOPIC_XXXX";
@@ -24,26 +24,36 @@ public final class Names {
     public static final int DERIVED_TOPIC_CHARS_MAX = 255;
     public static final int GROUP_CHARS_MAX = 120;
 
-    /** The limit that applies. RocketMQ's current clients stop at {@link #GROUP_CHARS_MAX}. */
+    /**
+     * The enforced limit on group names. RocketMQ's current clients allow only {@link
+     * #GROUP_CHARS_MAX}.
+     */
     public static final int LONG_GROUP_CHARS_MAX = 255;
 
-    /** Retry and dead-letter topics of groups with {@link #LONG_GROUP_CHARS_MAX} characters. */
+    /**
+     * The limit on retry and dead-letter topic names, which allows for groups of {@link
+     * #LONG_GROUP_CHARS_MAX} characters.
+     */
     public static final int LONG_DERIVED_TOPIC_CHARS_MAX = 390;
 
     private static final String SYMBOLS = "%|-_";
 
     private Names() {}
 
-    /** What is wrong with a topic's name, in a sentence for the client, or null if nothing is. */
+    /**
+     * Validates a topic name. Returns an error text for the client, or null if the name is valid.
+     */
     public static @Nullable String topicProblem(String name) {
         boolean derived = name.startsWith(RETRY_PREFIX) || name.startsWith(DLQ_PREFIX);
-        // The POP retry topic of a group may join its parts by a plus.
+        // A POP retry topic may separate the group and the topic with a plus sign.
         String symbols = derived ? SYMBOLS + "+" : SYMBOLS;
         int max = derived ? LONG_DERIVED_TOPIC_CHARS_MAX : TOPIC_CHARS_MAX;
         return problem("topic", name, symbols, max);
     }
 
-    /** What is wrong with a group's name, in a sentence for the client, or null if nothing is. */
+    /**
+     * Validates a group name. Returns an error text for the client, or null if the name is valid.
+     */
     public static @Nullable String groupProblem(String name) {
         return problem("group", name, SYMBOLS, LONG_GROUP_CHARS_MAX);
     }
@@ -66,7 +76,10 @@ public final class Names {
         return null;
     }
 
-    /** Topics that only brokers write to. The trace and reply topics are not among them. */
+    /**
+     * Returns whether only brokers may write to a topic. The trace and reply topics are not system
+     * topics.
+     */
     public static boolean isSystemTopic(String name) {
         switch (name) {
             case AUTO_CREATE_TOPIC:

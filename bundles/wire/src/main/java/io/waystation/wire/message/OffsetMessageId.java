@@ -26,7 +26,7 @@ public final class OffsetMessageId {
         return physicalOffset;
     }
 
-    /** The text of an id, without an object of this type between. */
+    /** Formats an id without creating an instance. */
     public static String encode(HostAddress storeHost, long physicalOffset) {
         ByteBuffer bytes = ByteBuffer.allocate(storeHost.length() + Long.BYTES);
         storeHost.write(bytes);
@@ -41,9 +41,9 @@ public final class OffsetMessageId {
     }
 
     /**
-     * Reads the text of an id, in either case.
+     * Parses an id in upper or lower case.
      *
-     * @throws MessageFormatException if it is none
+     * @throws MessageFormatException if the text is not a valid id
      */
     public static OffsetMessageId decode(String text) {
         int v4 = 2 * (HostAddress.V4_BYTES + Long.BYTES);

@@ -9,16 +9,16 @@ import java.util.List;
  */
 public final class PopCheck {
 
-    /** For {@link #reviveQueue}: the message was popped in order. */
+    /** The {@link #reviveQueue} value of a message from an ordered POP. */
     public static final int ORDERED_QUEUE = 999;
 
-    /** For {@link #retryMark}: of the topic itself. */
+    /** The {@link #retryMark} of a message from the topic itself. */
     public static final String NORMAL = "0";
 
-    /** For {@link #retryMark}: of the retry topic of group and topic. */
+    /** The {@link #retryMark} of a message from the group's retry topic for that topic. */
     public static final String RETRY = "1";
 
-    /** For {@link #retryMark}: of that retry topic under its newer name, of RocketMQ. */
+    /** The {@link #retryMark} of a message from a retry topic with RocketMQ's newer name format. */
     public static final String RETRY_V2 = "2";
 
     private static final int PARTS = 8;
@@ -45,9 +45,9 @@ public final class PopCheck {
     }
 
     /**
-     * Reads a receipt.
+     * Parses a receipt.
      *
-     * @throws MessageFormatException if it is none
+     * @throws MessageFormatException if the text is not a valid receipt
      */
     public static PopCheck decode(String text) {
         List<String> parts = new ArrayList<>(PARTS);
@@ -72,7 +72,7 @@ public final class PopCheck {
         }
     }
 
-    /** A receipt of these parts, of no message yet: see {@link #at}. */
+    /** Creates a receipt without offsets. Use {@link #at} to derive the receipt of a message. */
     public PopCheck(
             long popTimeMs,
             long invisibleMs,
@@ -102,15 +102,16 @@ public final class PopCheck {
     }
 
     /**
-     * The receipt of a message of the same queue and answer.
+     * Returns the receipt of another message from the same queue and POP response.
      *
-     * @param start the lowest offset of the queue in that answer
+     * @param start the queue's lowest offset in that response
+     * @param at the message's offset
      */
     public PopCheck at(long start, long at) {
         return new PopCheck(this, start, at);
     }
 
-    /** The text of the receipt. */
+    /** Encodes the receipt as text. */
     public String encode() {
         return startOffset
                 + " "
@@ -129,7 +130,7 @@ public final class PopCheck {
                 + offset;
     }
 
-    /** When the message was popped, epoch ms. */
+    /** Returns the time at which the message was popped, in epoch ms. */
     public long popTimeMs() {
         return popTimeMs;
     }
@@ -138,27 +139,28 @@ public final class PopCheck {
         return invisibleMs;
     }
 
-    /** {@link #ORDERED_QUEUE}, or of no meaning. */
+    /** Returns {@link #ORDERED_QUEUE} for an ordered POP. Other values have no meaning. */
     public int reviveQueue() {
         return reviveQueue;
     }
 
-    /** {@link #NORMAL}, {@link #RETRY}, or of a later protocol. */
+    /** Returns {@link #NORMAL}, {@link #RETRY} or a marker of a later protocol version. */
     public String retryMark() {
         return retryMark;
     }
 
     /**
-     * The topic whose queue the message is in, of a consumer that asked for messages of a topic.
+     * Returns the topic that stores the message: the popped topic itself, or the group's retry
+     * topic for it.
      */
-    public String topic(String consumerGroup, String asked) {
+    public String topic(String consumerGroup, String poppedTopic) {
         switch (retryMark) {
             case RETRY:
-                return Names.retryTopic(consumerGroup) + '_' + asked;
+                return Names.retryTopic(consumerGroup) + '_' + poppedTopic;
             case RETRY_V2:
-                return Names.retryTopic(consumerGroup) + '+' + asked;
+                return Names.retryTopic(consumerGroup) + '+' + poppedTopic;
             default:
-                return asked;
+                return poppedTopic;
         }
     }
 
@@ -170,7 +172,7 @@ public final class PopCheck {
         return queueId;
     }
 
-    /** The lowest offset of its queue in the same answer. */
+    /** Returns the lowest offset of the message's queue in the same POP response. */
     public long startOffset() {
         return startOffset;
     }

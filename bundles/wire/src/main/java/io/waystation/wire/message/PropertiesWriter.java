@@ -5,21 +5,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Builds a property block, mostly from one that is there: {@link #load}, then {@link #put} and
- * {@link #remove}. Used again for the next. Not thread-safe.
+ * Builds a property block, usually from an existing one: call {@link #load}, then {@link #put} and
+ * {@link #remove}. Reusable; not thread-safe.
  */
 public final class PropertiesWriter {
 
     private byte[] bytes = new byte[256];
     private int length;
 
-    /** Forgets everything. */
+    /** Removes all properties. */
     public PropertiesWriter reset() {
         length = 0;
         return this;
     }
 
-    /** Starts from the block between position and limit, which stay. */
+    /**
+     * Replaces the content with the buffer's remaining bytes, without changing its position or
+     * limit.
+     */
     public PropertiesWriter load(ByteBuffer block) {
         length = 0;
         int count = block.remaining();
@@ -33,17 +36,17 @@ public final class PropertiesWriter {
     }
 
     /**
-     * Sets a property: the old value goes, the new one stands at the end.
+     * Sets a property by removing any old value and appending the new one.
      *
-     * @throws MessageFormatException if name or value contain \u0001 or \u0002, or the name is
-     *     empty
+     * @throws MessageFormatException if the name is empty, or if name or value contains U+0001 or
+     *     U+0002
      */
     public PropertiesWriter put(String name, String value) {
         remove(name);
         return append(name, value);
     }
 
-    /** {@link #put} for a name that is known not to be there. */
+    /** Appends a property like {@link #put}, but requires that the name is not present yet. */
     public PropertiesWriter append(String name, String value) {
         byte[] nameBytes = checked(name);
         byte[] valueBytes = checked(value);
@@ -72,7 +75,7 @@ public final class PropertiesWriter {
         bytes[length++] = end;
     }
 
-    /** Takes every property of that name out. */
+    /** Removes all properties with the given name. */
     public PropertiesWriter remove(String name) {
         int entry = 0;
         while (entry < length) {
@@ -103,17 +106,17 @@ public final class PropertiesWriter {
         return true;
     }
 
-    /** Bytes so far; a message takes at most 32767. */
+    /** Returns the current size in bytes. A message allows at most 32767. */
     public int length() {
         return length;
     }
 
-    /** The block in place: valid until this writer is used again. */
+    /** Returns a view of the block, which is valid until this writer is used again. */
     public ByteBuffer view() {
         return ByteBuffer.wrap(bytes, 0, length).slice();
     }
 
-    /** A copy of the block. */
+    /** Returns a copy of the block. */
     public ByteBuffer toBuffer() {
         return ByteBuffer.wrap(Arrays.copyOf(bytes, length));
     }

@@ -46,7 +46,9 @@ public final class PropertyName {
 
     private PropertyName() {}
 
-    /** Whether the name is one of these, which applications leave alone. */
+    /**
+     * Returns whether a name is one of these protocol properties, which applications must not set.
+     */
     public static boolean isReserved(String name) {
         return ALL.contains(name);
     }

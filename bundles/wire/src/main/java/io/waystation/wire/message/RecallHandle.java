@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * By what a client recalls a message that waits for its time: the protocol's handle, version 1,
- * url-safe base64 of five words. Immutable.
+ * The handle with which a client recalls a scheduled message. Version 1 is the URL-safe Base64
+ * encoding of five space-separated fields. Immutable.
  */
 public final class RecallHandle {
     private static final String VERSION = "v1";
@@ -20,9 +20,11 @@ public final class RecallHandle {
     private final String uniqueKey;
 
     /**
-     * @param brokerName the group that has the message
-     * @param deliverAtMs its time, ms since 1970
-     * @param uniqueKey the client's id of it
+     * Creates a handle.
+     *
+     * @param brokerName the broker group that has the message
+     * @param deliverAtMs the delivery time, in epoch ms
+     * @param uniqueKey the producer-assigned message id
      */
     public RecallHandle(String topic, String brokerName, long deliverAtMs, String uniqueKey) {
         this.topic = topic;
@@ -32,7 +34,9 @@ public final class RecallHandle {
     }
 
     /**
-     * @throws WireException (13) when it is not a handle
+     * Parses a handle.
+     *
+     * @throws WireException (MESSAGE_ILLEGAL) if the text is not a valid handle
      */
     public static RecallHandle decode(String handle) {
         try {
@@ -42,12 +46,12 @@ public final class RecallHandle {
                 return new RecallHandle(words[1], words[2], Long.parseLong(words[3]), words[4]);
             }
         } catch (IllegalArgumentException e) {
-            // Told below, as whatever else it may be.
+            // Fall through to the common error for malformed handles.
         }
         throw new WireException(ResponseCode.MESSAGE_ILLEGAL, "this is not a recall handle");
     }
 
-    /** As it travels. */
+    /** Encodes the handle in its wire format. */
     public String encode() {
         String text =
                 String.join(" ", VERSION, topic, brokerName, Long.toString(deliverAtMs), uniqueKey);

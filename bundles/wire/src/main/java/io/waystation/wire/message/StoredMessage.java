@@ -7,16 +7,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 /**
- * A view of one message in a buffer: reads fields in place, creates objects only for what is asked
- * for as one. Used again by {@link #wrap}. Positions and limits of the buffer are not touched. Not
- * thread-safe.
+ * A reusable view of one message in a buffer; see {@link #wrap}. It reads fields in place and
+ * allocates only for getters that return objects. It never changes the buffer's position or limit.
+ * Not thread-safe.
  */
 public final class StoredMessage {
 
     static final HostAddress NO_HOST =
             HostAddress.read(ByteBuffer.allocate(HostAddress.V4_BYTES), 0, false);
 
-    /** The shortest message there can be. */
+    /** The minimum size of an encoded message. */
     public static final int BYTES_MIN = Layout.FIXED_BYTES + 2 * HostAddress.V4_BYTES + Byte.BYTES;
 
     private ByteBuffer buffer = ByteBuffer.allocate(0);
@@ -31,25 +31,25 @@ public final class StoredMessage {
     private int propertiesLength;
 
     /**
-     * Moves to the message that starts there and checks that its parts add up to its size. The
-     * body's checksum is not checked, see {@link #bodyIsIntact}.
+     * Points this view at the message at an index, and checks that its lengths are consistent. It
+     * does not verify the body's checksum; see {@link #bodyIsIntact}.
      *
-     * @throws MessageFormatException if there is no whole message before the buffer's limit
+     * @throws MessageFormatException if there is no complete message before the buffer's limit
      */
     public StoredMessage wrap(ByteBuffer in, int at) {
         int available = in.limit() - at;
         if (at < 0 || available < BYTES_MIN) {
-            throw bad("no room for a message", available);
+            throw malformed("no room for a message", available);
         }
         buffer = in;
         start = at;
         totalSize = in.getInt(at + Layout.TOTAL_SIZE);
         int magic = in.getInt(at + Layout.MAGIC);
         if (magic != Layout.MAGIC_V1 && magic != Layout.MAGIC_V2) {
-            throw bad("unknown magic number", magic);
+            throw malformed("unknown magic number", magic);
         }
         if (totalSize < BYTES_MIN || totalSize > available) {
-            throw bad("size not inside the buffer", totalSize);
+            throw malformed("size not inside the buffer", totalSize);
         }
         locate(at + totalSize, magic == Layout.MAGIC_V2);
         return this;
@@ -73,35 +73,38 @@ public final class StoredMessage {
         int propertiesLengthAt = topicAt + topicLength;
         propertiesAt = propertiesLengthAt + Short.BYTES;
         propertiesLength = end - propertiesAt;
-        // Compares 16 bits: in some stored retries and dead letters the length field overflowed.
+        // Only 16 bits are compared, because the length field overflowed in some stored retries and
+        // dead letters.
         if (propertiesLength < 0
                 || buffer.getShort(propertiesLengthAt) != (short) propertiesLength) {
-            throw bad("parts do not add up to size", totalSize);
+            throw malformed("parts do not add up to size", totalSize);
         }
     }
 
-    /** Reads a length field and checks that it and what it counts end before {@code end}. */
+    /**
+     * Reads a length field, and checks that the field and its data end at or before {@code end}.
+     */
     private int length(int at, int width, int end, String what) {
         if (at + width > end) {
-            throw bad("truncated before the length of " + what, totalSize);
+            throw malformed("truncated before the length of " + what, totalSize);
         }
         int length =
                 width == Integer.BYTES
                         ? buffer.getInt(at)
                         : width == Short.BYTES ? buffer.getShort(at) : buffer.get(at);
         if (length < 0 || length > end - at - width) {
-            throw bad("impossible length of " + what, length);
+            throw malformed("impossible length of " + what, length);
         }
         return length;
     }
 
-    private static MessageFormatException bad(String what, int value) {
+    private static MessageFormatException malformed(String what, int value) {
         return new MessageFormatException("stored message: " + what + ": " + value);
     }
 
     // --- the fields
 
-    /** Bytes of the whole message. */
+    /** Returns the size of the complete message in bytes. */
     public int totalSize() {
         return totalSize;
     }
@@ -114,7 +117,7 @@ public final class StoredMessage {
         return buffer.getInt(start + Layout.QUEUE_ID);
     }
 
-    /** The user's flag. */
+    /** Returns the application-defined flag. */
     public int flag() {
         return buffer.getInt(start + Layout.FLAG);
     }
@@ -127,12 +130,12 @@ public final class StoredMessage {
         return buffer.getLong(start + Layout.PHYSICAL_OFFSET);
     }
 
-    /** See {@link SysFlag}. */
+    /** Returns the {@link SysFlag} bits. */
     public int sysFlag() {
         return buffer.getInt(start + Layout.SYS_FLAG);
     }
 
-    /** Epoch ms. */
+    /** Returns the creation time, in epoch ms. */
     public long bornTimestamp() {
         return buffer.getLong(start + Layout.BORN_TIMESTAMP);
     }
@@ -142,7 +145,7 @@ public final class StoredMessage {
         return HostAddress.read(buffer, start + Layout.BORN_HOST, v6);
     }
 
-    /** Epoch ms. */
+    /** Returns the store time, in epoch ms. */
     public long storeTimestamp() {
         return buffer.getLong(storeTimestampAt);
     }
@@ -164,12 +167,12 @@ public final class StoredMessage {
         return bodyLength;
     }
 
-    /** The body in place. */
+    /** Returns a view of the body. */
     public ByteBuffer body() {
         return slice(tail + Layout.BODY, bodyLength);
     }
 
-    /** True if the body has the checksum that the message carries. */
+    /** Returns whether the body matches its stored checksum. */
     public boolean bodyIsIntact() {
         CRC32 crc = new CRC32();
         crc.update(body());
@@ -180,34 +183,37 @@ public final class StoredMessage {
         return new String(topicBytes(), StandardCharsets.UTF_8);
     }
 
-    /** A copy of the topic in UTF-8. */
+    /** Returns a copy of the topic's UTF-8 bytes. */
     public byte[] topicBytes() {
         byte[] bytes = new byte[topicLength];
         slice(topicAt, topicLength).get(bytes);
         return bytes;
     }
 
-    /** The property block in place. */
+    /** Returns a view of the property block. */
     public ByteBuffer propertiesBytes() {
         return slice(propertiesAt, propertiesLength);
     }
 
-    /** The value of one property, without a look at the others' values. */
+    /** Returns one property's value, or null, without decoding the others. */
     public @Nullable String property(String name) {
         return MessageProperties.get(buffer, propertiesAt, propertiesLength, name);
     }
 
-    /** The hash by which consumers' TAG subscriptions filter: of TAGS, 0 without. */
+    /**
+     * Returns the hash of the TAGS property, which tag subscriptions filter on; 0 if there is no
+     * tag.
+     */
     public int tagHash() {
         return MessageProperties.hashOf(buffer, propertiesAt, propertiesLength, PropertyName.TAGS);
     }
 
-    /** The whole message in place. */
+    /** Returns a view of the complete message. */
     public ByteBuffer bytes() {
         return slice(start, totalSize);
     }
 
-    /** See {@link OffsetMessageId}. */
+    /** Returns the broker-assigned id; see {@link OffsetMessageId}. */
     public String offsetMessageId() {
         return OffsetMessageId.encode(storeHost(), physicalOffset());
     }
@@ -218,7 +224,7 @@ public final class StoredMessage {
         return view.slice();
     }
 
-    // --- what is only known when the message gets its place in the log
+    // --- fields that are set when the message is appended to the log
 
     /** Sets queue offset, physical offset and store time of an encoded message. */
     public static void stamp(

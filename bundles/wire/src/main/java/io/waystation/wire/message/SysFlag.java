@@ -8,7 +8,7 @@ public final class SysFlag {
 
     public static final int MULTI_TAGS = 0x2;
 
-    /** The two bits that say what a message is to a transaction. */
+    /** The two bits that hold the message's transaction type. */
     public static final int TRANSACTION_MASK = 0xc;
 
     public static final int TRANSACTION_NONE = 0;
@@ -25,12 +25,14 @@ public final class SysFlag {
     public static final int NEED_UNWRAP = 0x40;
     public static final int INNER_BATCH = 0x80;
 
-    /** 0 and 0x300 zlib, 0x100 LZ4, 0x200 Zstd. */
+    /**
+     * The bits of the compression algorithm: 0 and 0x300 for zlib, 0x100 for LZ4, 0x200 for Zstd.
+     */
     public static final int COMPRESSION_MASK = 0x700;
 
     private SysFlag() {}
 
-    /** The flag with its transaction bits replaced. */
+    /** Returns the flag with its transaction bits replaced. */
     public static int withTransaction(int sysFlag, int transaction) {
         return (sysFlag & ~TRANSACTION_MASK) | transaction;
     }

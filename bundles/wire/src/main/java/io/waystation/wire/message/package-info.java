@@ -1,6 +1,7 @@
 /**
- * The stored-message layout and what is inside it, over {@link java.nio.ByteBuffer}: written by the
- * broker, kept by the store, sent to clients as it is.
+ * The stored-message format and its parts, encoded and decoded over {@link java.nio.ByteBuffer}.
+ * The broker writes a message once; the store keeps these bytes and sends them to clients
+ * unchanged.
  */
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")

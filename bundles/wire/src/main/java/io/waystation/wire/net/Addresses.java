@@ -2,7 +2,7 @@ package io.waystation.wire.net;
 
 import java.net.InetSocketAddress;
 
-/** {@code host:port} texts, an IPv6 host in brackets or not. Stateless. */
+/** Parses {@code host:port} addresses. An IPv6 host may be in brackets. Stateless. */
 public final class Addresses {
 
     private static final int PORT_MAX = 65_535;
@@ -10,9 +10,9 @@ public final class Addresses {
     private Addresses() {}
 
     /**
-     * The address of a text; its host is looked up when a connection is opened.
+     * Parses an unresolved address, whose host is resolved when a connection is opened.
      *
-     * @throws IllegalArgumentException if it is not {@code host:port}
+     * @throws IllegalArgumentException if the text is not {@code host:port}
      */
     public static InetSocketAddress parse(String text) {
         int colon = text.lastIndexOf(':');

@@ -3,16 +3,16 @@ package io.waystation.wire.net;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 
-/** A call that got no response. */
+/** Signals that a call received no response. */
 public final class CallException extends WireException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Why there is none. */
+    /** The reason for the missing response. */
     public enum Reason {
-        /** No response in time; the request may have been carried out. */
+        /** The call timed out; the request may have been applied. */
         TIMEOUT,
-        /** The connection was lost; the request may have been carried out. */
+        /** The connection was lost; the request may have been applied. */
         CLOSED,
         /** Too many calls in flight; the request was not sent. */
         OVERLOADED,

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The end of a connection's pipeline: frames in, frames out. Everything without a comment runs on
- * the connection's I/O thread.
+ * The last handler of a connection's Netty pipeline, which decodes inbound frames and writes
+ * outbound ones. Unless stated otherwise, methods run on the connection's I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection extends ChannelInboundHandlerAdapter implements RemotingChannel {
@@ -43,7 +43,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private static final long CLOSE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int REMARK_CHARS_MAX = 256;
 
-    /** Reasons not to read, as bits. */
+    /**
+     * The pause reason bit for a peer that reads too slowly. Reading resumes when no reason bit is
+     * set.
+     */
     private static final int PEER_IS_SLOW = 1;
 
     private static final int OWNER_IS_BUSY = 2;
@@ -54,19 +57,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private final RequestHandler handler;
     private final RemotingOptions options;
     private final LogLimiter logLimiter;
-    private final FrameCutter cutter;
+    private final FrameDecoder frameDecoder;
     private final PendingCalls calls;
     private final Watchdog watchdog;
     private final FlowControl flow;
     private final Map<Class<?>, Object> attributes = new ConcurrentHashMap<>(4);
     private final List<Runnable> closeListeners = new ArrayList<>(2);
 
-    // Set on the I/O thread before the connection is shown to anybody.
+    // These fields are set on the I/O thread before the connection is published.
     private @Nullable WriteBatch batch;
     private @Nullable Outbox outbox;
     private volatile boolean closed;
     private boolean reading;
-    private boolean isFirstContact = true;
+    private boolean hasReceivedNothing = true;
     private int pauses;
     private boolean isPlaintext;
 
@@ -81,13 +84,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         this.options = options;
         this.logLimiter = logLimiter;
         loop = channel.eventLoop();
-        cutter = new FrameCutter(options.frameBytesMax(), this::dispatch);
+        frameDecoder = new FrameDecoder(options.frameBytesMax(), this::dispatch);
         calls = new PendingCalls(options.callsMax(), loop);
         watchdog = new Watchdog(this, channel, options, budget);
         flow = new FlowControl(this, loop, budget);
     }
 
-    // --- in
+    // --- inbound
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -100,24 +103,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         reading = true;
-        isFirstContact = false;
+        hasReceivedNothing = false;
         int length = in.readableBytes();
         try {
             enforceTls();
             if (!closed) {
-                cutter.read(context.alloc(), in);
-                watchdog.received(length, cutter.partialBytes() > 0);
-                flow.received(cutter.partialBytes());
+                frameDecoder.read(context.alloc(), in);
+                watchdog.received(length, frameDecoder.partialBytes() > 0);
+                flow.received(frameDecoder.partialBytes());
             }
         } catch (FrameException e) {
-            // What was answered before the bad bytes came is still good.
+            // Responses to the requests before the malformed frame are still valid, so send them
+            // first.
             flush();
             reject(e.getMessage());
         } finally {
             in.release();
             if (closed) {
-                // Perhaps by one of these frames, with the beginning of another behind it.
-                cutter.release();
+                // One of these frames may have closed the connection and left a partial frame
+                // buffered.
+                frameDecoder.release();
             }
         }
     }
@@ -150,7 +155,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    /** The top of the I/O thread for a request: nothing it does may harm another connection. */
+    /**
+     * Runs the request handler and catches every failure, so that one request cannot affect the I/O
+     * thread's other connections.
+     */
     private void serve(RemotingCommand request) {
         try {
             handler.handle(this, request);
@@ -189,7 +197,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         return text.length() <= REMARK_CHARS_MAX ? text : text.substring(0, REMARK_CHARS_MAX);
     }
 
-    /** Closes the connection for a reason that its log line names. */
+    /** Logs the reason and closes the connection. */
     void reject(@Nullable String reason) {
         if (!closed && logLimiter.permits()) {
             LOG.warn("connection from {} closed: {}", remoteAddress(), reason);
@@ -225,12 +233,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         watchdog.stop();
         flow.close();
         channel.close();
-        cutter.release();
+        frameDecoder.release();
         if (batch != null) {
             batch.release();
         }
         calls.failAll(
-                isFirstContact && channel.pipeline().get(SslHandler.class) == null
+                hasReceivedNothing && channel.pipeline().get(SslHandler.class) == null
                         ? "connection closed before any response (the server may require TLS)"
                         : "connection closed");
         for (Runnable listener : closeListeners) {
@@ -248,7 +256,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    // --- out
+    // --- outbound
 
     @Override
     public void respond(RemotingCommand response) {
@@ -287,7 +295,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         return call.future;
     }
 
-    /** Any thread. */
+    /** Writes a command directly, or queues it for the I/O thread. Thread-safe. */
     private void send(RemotingCommand command, @Nullable PendingCall call) {
         Outbox box = outbox;
         if (loop.inEventLoop() && reading) {
@@ -300,7 +308,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    /** For the outbox: returns true if this connection now has something to flush. */
+    /** Adds a command to the write batch. Returns whether the connection now has data to flush. */
     boolean write(RemotingCommand command, @Nullable PendingCall call) {
         enforceTls();
         WriteBatch out = batch;
@@ -316,13 +324,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         try {
             out.add(command);
         } catch (IllegalArgumentException e) {
-            tooLong(command, call, opaque, e);
+            handleOversizedFrame(command, call, opaque, e);
         }
         checkBacklog();
         return !closed;
     }
 
-    private void tooLong(
+    private void handleOversizedFrame(
             RemotingCommand command,
             @Nullable PendingCall call,
             int opaque,
@@ -339,7 +347,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    /** Any thread. */
+    /** Releases an unsent command and fails its call. Thread-safe. */
     static void drop(RemotingCommand command, @Nullable PendingCall call) {
         command.release();
         if (call != null) {
@@ -355,7 +363,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     }
 
     private void checkBacklog() {
-        // Of a closed channel there is no end to what waits.
+        // A closed channel reports an unlimited backlog, so check only open ones.
         if (channel.isOpen()
                 && !channel.isWritable()
                 && channel.bytesBeforeWritable() > options.writeLimitBytes()) {
@@ -363,7 +371,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    // --- reading and not reading
+    // --- pausing and resuming reads
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -419,7 +427,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    // --- the rest, any thread
+    // --- thread-safe accessors and lifecycle
 
     @Override
     public InetSocketAddress remoteAddress() {

@@ -36,7 +36,10 @@ final class ConnectionLimit {
 
     private ConnectionLimit() {}
 
-    /** Returns whether one more connection may stay open; if so, {@link #release} is due. */
+    /**
+     * Returns whether one more connection may stay open. If so, the caller must later call {@link
+     * #release}.
+     */
     boolean tryAcquire() {
         recount();
         long reserve = Math.max(RESERVE_MIN, Math.min(RESERVE_MAX, descriptorsMax / 8));

@@ -16,16 +16,16 @@ import java.util.function.Predicate;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class FlowControl {
-    /** No large response is built while this much is unsent. */
+    /** The unsent bytes at which a connection stops building large responses. */
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /** A connection that holds no more than this is never paused. */
+    /** The memory use up to which a connection is never paused. */
     private static final int SMALL_BYTES = 32 << 10;
 
     private static final int SCARCE_RESPONSE_BYTES = 256 << 10;
     private static final int DEFERRED_MAX = 16_384;
 
-    /** How often a waiting connection checks for memory that others have released. */
+    /** The interval at which a waiting connection checks whether memory has been released. */
     private static final long POLL_MS = 10;
 
     private final Connection connection;
@@ -55,16 +55,16 @@ public final class FlowControl {
     }
 
     /**
-     * Returns whether a new request must be {@linkplain #defer deferred}, for memory or for its
-     * turn.
+     * Returns whether a new request must be {@linkplain #defer deferred}, because memory is short
+     * or earlier tasks are queued.
      */
     public boolean isCongested() {
         return deferredCount.get() > 0 || !hasRoom();
     }
 
-    /** Returns the size to aim for in a response: less than wanted while memory is scarce. */
-    public int responseBytes(int wanted) {
-        return budget.responses.isScarce() ? Math.min(wanted, SCARCE_RESPONSE_BYTES) : wanted;
+    /** Returns the target size of a response, which is reduced while memory is scarce. */
+    public int responseBytes(int requested) {
+        return budget.responses.isScarce() ? Math.min(requested, SCARCE_RESPONSE_BYTES) : requested;
     }
 
     /**
@@ -72,7 +72,7 @@ public final class FlowControl {
      * order; they are dropped when the connection closes.
      *
      * @param executor starts a runnable, or returns false to be tried again later
-     * @return false if too many tasks wait; this one will not run
+     * @return false if too many tasks are queued; this task will not run
      */
     public boolean defer(Predicate<Runnable> executor, Runnable task) {
         if (deferredCount.incrementAndGet() > DEFERRED_MAX) {
@@ -94,7 +94,10 @@ public final class FlowControl {
         responses.add(delta);
     }
 
-    /** Bytes were read; an incomplete frame now takes the given memory. */
+    /**
+     * Records the memory that an incomplete frame occupies after a read, and pauses reading if
+     * necessary.
+     */
     void received(int newPartialBytes) {
         requests.add(newPartialBytes - partialBytes);
         partialBytes = newPartialBytes;
@@ -105,7 +108,7 @@ public final class FlowControl {
         isOverdraftUsed = true;
     }
 
-    /** A buffer has been written to the socket. */
+    /** Releases the memory of a buffer that has been written to the socket. */
     void sent(int bytes) {
         responses.add(-bytes);
         runNext();
@@ -137,7 +140,8 @@ public final class FlowControl {
         if (requests.bytes() - partialBytes > SMALL_BYTES) {
             return true;
         }
-        // Incomplete frames could fill the pool for ever, so they take turns to complete.
+        // Incomplete frames could fill the pool forever, so one connection at a time may exceed it
+        // to complete its frame.
         if (budget.overdraft.compareAndSet(null, this)) {
             isOverdraftUsed = false;
         } else if (isOverdraftUsed) {
@@ -163,7 +167,10 @@ public final class FlowControl {
         }
     }
 
-    /** Runs on the task's executor, where other connections may have taken the room meanwhile. */
+    /**
+     * Runs a deferred task on its executor. It checks for room again, since other connections may
+     * have used the memory.
+     */
     private void run(Deferred next) {
         try {
             if (hasRoom() && deferred.remove(next)) {

@@ -19,8 +19,10 @@ public final class IoThreads implements AutoCloseable {
     private final MemoryBudget budget;
 
     /**
-     * @param name prefix of the thread names
-     * @param count threads; 0 = one per core, at least two
+     * Creates I/O threads that use the process's memory budget.
+     *
+     * @param name the prefix of the thread names
+     * @param count the number of threads; 0 means one per core, at least two
      */
     public IoThreads(String name, int count) {
         this(name, count, MemoryBudget.ofProcess());
@@ -34,12 +36,12 @@ public final class IoThreads implements AutoCloseable {
                 new MultiThreadIoEventLoopGroup(
                         count == 0 ? cores : count,
                         new DefaultThreadFactory(name, true),
-                        SocketKind.BEST.handler());
+                        NettyTransport.BEST.handler());
     }
 
     /**
-     * Runs a short task of another thread that sends a lot, such as the answers to all that was
-     * committed at once: each I/O thread is woken once, and each connection written to once.
+     * Runs a short task on a non-I/O thread and batches its sends, such as the responses to a group
+     * commit. Each I/O thread is woken once, and each connection is flushed once.
      */
     public static void together(Runnable sending) {
         Outbox.together(sending);
@@ -53,7 +55,7 @@ public final class IoThreads implements AutoCloseable {
         return group;
     }
 
-    /** Ends the threads and all connections on them; waits up to 5 s for that. */
+    /** Stops the threads and closes their connections, waiting up to 5 s. */
     @Override
     public void close() {
         group.shutdownGracefully(0, CLOSE_MS, TimeUnit.MILLISECONDS)

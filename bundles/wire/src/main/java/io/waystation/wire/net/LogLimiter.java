@@ -3,7 +3,10 @@ package io.waystation.wire.net;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps what peers cause from flooding the log: ten lines in a second, then a count. */
+/**
+ * Limits the log lines that peers can cause to ten per second, and logs the number suppressed.
+ * Thread-safe.
+ */
 final class LogLimiter {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLimiter.class);
@@ -14,17 +17,18 @@ final class LogLimiter {
     private int lines;
     private long suppressed;
 
-    /** True if one more line may be written now. */
+    /** Returns whether one more line may be logged now. */
     synchronized boolean permits() {
         long nowNs = System.nanoTime();
         if (nowNs - windowStartNs >= WINDOW_NS) {
             windowStartNs = nowNs;
             lines = 0;
-            long left = suppressed;
+            long suppressedLines = suppressed;
             suppressed = 0;
-            if (left > 0) {
+            if (suppressedLines > 0) {
                 LOG.warn(
-                        "Suppressed {} more log lines about invalid requests or connections", left);
+                        "Suppressed {} more log lines about invalid requests or connections",
+                        suppressedLines);
             }
         }
         if (lines == LINES_MAX) {

@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * consumers cannot block producers. {@link FlowControl} enforces it. Thread-safe.
  */
 public final class MemoryBudget {
-    /** The rest is for replication, the stores, and the allocator's overhead. */
+    /**
+     * The process-wide budget, a third of direct memory. The rest is for replication, the stores
+     * and allocator overhead.
+     */
     private static final MemoryBudget PROCESS =
             new MemoryBudget(PlatformDependent.maxDirectMemory() / 3);
 
@@ -79,7 +82,7 @@ public final class MemoryBudget {
             return bytes.get();
         }
 
-        /** Must be called only once. */
+        /** Returns this account's bytes to the pool. Must be called only once. */
         void close() {
             pool.used.addAndGet(-bytes.getAndSet(CLOSED));
         }

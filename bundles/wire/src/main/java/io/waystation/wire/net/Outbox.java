@@ -11,17 +11,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What other threads have for the connections of one I/O thread. Who adds to an empty outbox wakes
- * that thread, which then writes all there is and flushes each connection once. So the answers to a
- * group commit cost one wake-up and one write per connection. Bounded by the requests that are
- * unanswered and the calls in flight.
+ * The queue of commands that other threads send on the connections of one I/O thread. Adding to an
+ * empty outbox wakes that thread, which writes all commands and flushes each connection once. The
+ * responses to a group commit therefore cost one wake-up and one write per connection. The pending
+ * requests and the calls in flight bound its size.
  */
 final class Outbox {
 
     private static final FastThreadLocal<Outbox> CURRENT = new FastThreadLocal<>();
 
-    /** While {@link #together} runs on a thread: those whose threads it has yet to wake. */
-    private static final FastThreadLocal<@Nullable List<Outbox>> ASLEEP = new FastThreadLocal<>();
+    /**
+     * The outboxes whose wake-up is deferred while {@link #together} runs on the current thread.
+     */
+    private static final FastThreadLocal<@Nullable List<Outbox>> DEFERRED_WAKE_UPS =
+            new FastThreadLocal<>();
 
     private final EventLoop loop;
     private final AtomicReference<@Nullable Outgoing> newest = new AtomicReference<>();
@@ -31,7 +34,7 @@ final class Outbox {
         this.loop = loop;
     }
 
-    /** The outbox of the current thread, which is that loop's. */
+    /** Returns the outbox of an event loop. Must be called on that loop's thread. */
     static Outbox of(EventLoop loop) {
         Outbox outbox = CURRENT.get();
         if (outbox == null) {
@@ -48,24 +51,24 @@ final class Outbox {
             outgoing.next = before;
         } while (!newest.compareAndSet(before, outgoing));
         if (before == null) {
-            List<Outbox> asleep = ASLEEP.get();
-            if (asleep == null) {
+            List<Outbox> deferred = DEFERRED_WAKE_UPS.get();
+            if (deferred == null) {
                 wake();
             } else {
-                asleep.add(this);
+                deferred.add(this);
             }
         }
     }
 
-    /** Runs what sends a lot: the I/O threads are woken when it is done. */
+    /** Runs a task, and defers waking the I/O threads for its sends until it has finished. */
     static void together(Runnable sending) {
-        List<Outbox> asleep = new ArrayList<>();
-        ASLEEP.set(asleep);
+        List<Outbox> deferred = new ArrayList<>();
+        DEFERRED_WAKE_UPS.set(deferred);
         try {
             sending.run();
         } finally {
-            ASLEEP.remove();
-            asleep.forEach(Outbox::wake);
+            DEFERRED_WAKE_UPS.remove();
+            deferred.forEach(Outbox::wake);
         }
     }
 
@@ -73,7 +76,7 @@ final class Outbox {
         try {
             loop.execute(this::drain);
         } catch (RejectedExecutionException e) {
-            // The threads have ended: nobody will write any more.
+            // The event loop has shut down, so the queued commands can never be written.
             for (Outgoing lost = newest.getAndSet(null); lost != null; lost = lost.next) {
                 Connection.drop(lost.command, lost.call);
             }

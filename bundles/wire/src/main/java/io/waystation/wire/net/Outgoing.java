@@ -4,16 +4,19 @@ import io.waystation.wire.RemotingCommand;
 
 import org.jspecify.annotations.Nullable;
 
-/** A command that waits for the I/O thread of its connection. */
+/** A command that is queued for its connection's I/O thread. */
 final class Outgoing {
 
     final Connection connection;
     final RemotingCommand command;
 
-    /** Of a two-way request. */
+    /** The call that awaits a response; null for a response or a one-way request. */
     final @Nullable PendingCall call;
 
-    /** The one that was added before. */
+    /**
+     * The next element of the outbox's linked list, which is the previously added command until the
+     * list is reversed.
+     */
     @Nullable Outgoing next;
 
     Outgoing(Connection connection, RemotingCommand command, @Nullable PendingCall call) {

@@ -14,7 +14,7 @@ final class PendingCall {
         this.deadlineNs = deadlineNs;
     }
 
-    /** Gives the response away, or back to its pool if nobody wants it any more. */
+    /** Completes the future, or releases the response if the future is already done. */
     void complete(RemotingCommand response) {
         if (!future.complete(response)) {
             response.release();

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The calls in flight on one connection, by opaque. The table belongs to the I/O thread; only
- * {@link #reserve} is for all. One timer watches the earliest deadline.
+ * The calls in flight on one connection, by opaque. Only the I/O thread may access the table;
+ * reserving and unreserving slots is thread-safe. One timer tracks the earliest deadline.
  */
 final class PendingCalls {
 
@@ -30,7 +30,7 @@ final class PendingCalls {
         this.loop = loop;
     }
 
-    /** Takes a place for one more call; false if all are taken. Any thread. */
+    /** Reserves a slot for a call. Returns false if the limit is reached. Thread-safe. */
     boolean reserve() {
         if (reserved.incrementAndGet() > max) {
             reserved.decrementAndGet();
@@ -39,24 +39,24 @@ final class PendingCalls {
         return true;
     }
 
-    /** Gives a place back that no call was added for. Any thread. */
+    /** Releases a reserved slot. Thread-safe. */
     void unreserve() {
         reserved.decrementAndGet();
     }
 
-    /** Adds a call that has its place and returns the opaque to send it with. */
+    /** Adds a call that has a reserved slot, and returns the opaque for its request. */
     int add(PendingCall call) {
         do {
             lastOpaque = lastOpaque == Integer.MAX_VALUE ? 1 : lastOpaque + 1;
         } while (calls.containsKey(lastOpaque));
         calls.put(lastOpaque, call);
         if (timer == null || call.deadlineNs - timerNs < 0) {
-            watch(call.deadlineNs);
+            scheduleTimer(call.deadlineNs);
         }
         return lastOpaque;
     }
 
-    /** Finds the call of a response; a response that nobody waits for is released. */
+    /** Completes the call that matches a response, or releases the response if there is none. */
     void complete(RemotingCommand response) {
         PendingCall call = remove(response.opaque());
         if (call == null) {
@@ -74,7 +74,7 @@ final class PendingCalls {
         return call;
     }
 
-    private void watch(long deadlineNs) {
+    private void scheduleTimer(long deadlineNs) {
         stopTimer();
         timerNs = deadlineNs;
         long delayNs = Math.max(0, deadlineNs - System.nanoTime());
@@ -106,11 +106,11 @@ final class PendingCalls {
             }
         }
         if (!calls.isEmpty() && timer == null) {
-            watch(nowNs + earliestNs);
+            scheduleTimer(nowNs + earliestNs);
         }
     }
 
-    /** The connection is gone: no call gets a response. */
+    /** Fails all calls because the connection has closed. */
     void failAll(String reason) {
         stopTimer();
         for (PendingCall call : calls.values().toArray(new PendingCall[0])) {

@@ -9,26 +9,26 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One connection, from either end. All methods may be called from any thread and do not block.
- * Every command given to a method is given away, body included, whatever becomes of it. What is
- * sent during the handling of a read, or by other threads in one go, leaves in one write.
+ * One connection, on the client or server side. Thread-safe; no method blocks. A method that
+ * accepts a command takes ownership of it and its body, even on failure. Commands sent while
+ * handling one read, or queued together by other threads, are flushed in one write.
  */
 @ProviderType
 public interface RemotingChannel {
 
     /**
-     * Sends a response made by {@link RemotingCommand#response}. A response to a one-way request
-     * and one to a closed channel are dropped.
+     * Sends a response created by {@link RemotingCommand#response}. It is dropped if the request
+     * was one-way or the channel is closed.
      */
     void respond(RemotingCommand response);
 
-    /** Sends a request that gets no answer; dropped if the channel is closed. */
+    /** Sends a one-way request. It is dropped if the channel is closed. */
     void sendOneWay(RemotingCommand request);
 
     /**
-     * Sends a request and gives its response, whose body the receiver releases. The future is
-     * completed on the I/O thread: what depends on it must not block. It fails with {@link
-     * CallException}: no answer in time, channel closed, or too many calls in flight (see {@link
+     * Sends a request and returns a future for its response, which the caller must release. The
+     * future completes on the I/O thread, so dependent actions must not block. It fails with {@link
+     * CallException} on a timeout, a closed channel or too many calls in flight (see {@link
      * RemotingOptions#callsMax}).
      */
     CompletableFuture<RemotingCommand> call(RemotingCommand request, long timeoutMs);
@@ -39,7 +39,9 @@ public interface RemotingChannel {
 
     boolean isOpen();
 
-    /** False while the peer reads too slowly: what can wait should not be sent now. */
+    /**
+     * Returns false while the peer reads too slowly. Callers should then postpone non-urgent sends.
+     */
     boolean isWritable();
 
     /**
@@ -52,22 +54,25 @@ public interface RemotingChannel {
     }
 
     /**
-     * Stops taking requests from this connection, at the latest after those received already. For
-     * an owner who has too much of its work; pauses do not nest.
+     * Stops reading from this connection to apply backpressure. Requests that were already received
+     * may still be dispatched. Pauses do not nest.
      */
     void pauseReading();
 
     void resumeReading();
 
-    /** What was attached under that type, or null. */
+    /** Returns the value attached under a type, or null. */
     <T> @Nullable T attribute(Class<T> type);
 
-    /** Attaches a value to this connection; the old one is replaced. */
+    /** Attaches a value to this connection, replacing any previous value of that type. */
     <T> void attach(Class<T> type, T value);
 
-    /** Runs once when the connection is closed, on the I/O thread; at once if it is already. */
+    /**
+     * Registers a listener that runs once on the I/O thread when the connection closes, or
+     * immediately if it is already closed.
+     */
     void onClose(Runnable listener);
 
-    /** Closes the connection after what was sent before is written, within a second or so. */
+    /** Flushes pending writes and closes the connection, within about a second. */
     void close();
 }

@@ -22,20 +22,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 
 /**
- * Opens channels to servers; it keeps none in store and opens none again. Requests that a server
- * sends go to the handler. Methods: any thread.
+ * Opens channels to servers. It neither pools nor reopens them. Requests from a server go to the
+ * handler. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class RemotingClient implements AutoCloseable {
 
-    /** Of a channel; its pipeline is empty when the server has closed it at once. */
+    /**
+     * The attribute that holds a channel's connection. The pipeline cannot be used for this,
+     * because it is empty if the server closes the channel immediately.
+     */
     private static final AttributeKey<Connection> CONNECTION =
             AttributeKey.valueOf(RemotingClient.class, "connection");
 
     private static final AttributeKey<Future<?>> HANDSHAKE =
             AttributeKey.valueOf(RemotingClient.class, "handshake");
 
-    /** The first handshake of a JVM loads many classes, whatever the network's latency. */
+    /**
+     * The minimum handshake timeout. A JVM's first handshake loads many classes, so it is slow even
+     * on a fast network.
+     */
     private static final int HANDSHAKE_TIMEOUT_MS_MIN = 3_000;
 
     private final IoThreads threads;
@@ -44,14 +50,16 @@ public final class RemotingClient implements AutoCloseable {
     private final LogLimiter logLimiter = new LogLimiter();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
-    /** A client's memory is limited by the calls that it has in flight. */
+    /** A budget without a limit. The calls in flight already bound a client's memory. */
     private final MemoryBudget unlimited = new MemoryBudget(Long.MAX_VALUE);
 
     private volatile boolean closed;
 
     /**
-     * @param threads stay the caller's
-     * @param handler for requests from servers
+     * Creates a client.
+     *
+     * @param threads the I/O threads, which the caller must close
+     * @param handler handles requests from servers
      */
     public RemotingClient(IoThreads threads, RequestHandler handler, RemotingOptions options) {
         this.threads = threads;
@@ -60,8 +68,8 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     /**
-     * Opens a connection; fails with {@link CallException} if there is none in time. The future is
-     * completed on the I/O thread.
+     * Opens a connection. The future completes on the I/O thread, and fails with {@link
+     * CallException} if the connect fails or times out.
      */
     public CompletableFuture<RemotingChannel> connect(InetSocketAddress address, int timeoutMs) {
         CompletableFuture<RemotingChannel> opened = new CompletableFuture<>();
@@ -127,7 +135,7 @@ public final class RemotingClient implements AutoCloseable {
         int high = options.writeHighBytes();
         return new Bootstrap()
                 .group(threads.group())
-                .channel(SocketKind.BEST.client())
+                .channel(NettyTransport.BEST.client())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
                 .option(
@@ -158,7 +166,7 @@ public final class RemotingClient implements AutoCloseable {
         channel.pipeline().addLast(connection);
     }
 
-    /** Closes all channels; waits up to 3 s. Not from an I/O thread. */
+    /** Closes all channels, waiting up to 3 s. Must not be called from an I/O thread. */
     @Override
     public void close() {
         closed = true;

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Limits of a server's or client's connections, and what goes over them. Set before use, then not
- * changed.
+ * The limits, TLS options and credentials of a server's or client's connections. Do not change them
+ * once they are in use.
  */
 public final class RemotingOptions {
 
@@ -30,51 +30,60 @@ public final class RemotingOptions {
     private TlsOptions tls = TlsOptions.disabled();
     private Supplier<Optional<Credentials>> credentials = Optional::empty;
 
-    /** The longest frame taken, in bytes; default 16 MiB. */
+    /** Sets the maximum size of a received frame in bytes; default 16 MiB. */
     public RemotingOptions frameBytesMax(int bytes) {
         frameBytesMax = positive(bytes, "frameBytesMax");
         return this;
     }
 
-    /** Connections of a server; more are closed at once; default 50,000. */
+    /**
+     * Sets the maximum number of connections of a server, which closes further ones immediately;
+     * default 50,000.
+     */
     public RemotingOptions connectionsMax(int count) {
         connectionsMax = positive(count, "connectionsMax");
         return this;
     }
 
-    /** Calls in flight on one connection; default 65,536. */
+    /** Sets the maximum number of calls in flight per connection; default 65,536. */
     public RemotingOptions callsMax(int count) {
         callsMax = positive(count, "callsMax");
         return this;
     }
 
-    /** A connection on which nothing arrives for that long is closed; default 120 s. */
+    /** Sets the time without inbound data after which a connection is closed; default 120 s. */
     public RemotingOptions idleMs(long ms) {
         idleMs = positive(ms, "idleMs");
         return this;
     }
 
-    /** A connection whose peer takes nothing for that long, while it should, is closed: 60 s. */
+    /**
+     * Sets the time after which a connection is closed if its peer reads none of the pending data;
+     * default 60 s.
+     */
     public RemotingOptions stallMs(long ms) {
         stallMs = positive(ms, "stallMs");
         return this;
     }
 
-    /** With that much unsent, no more requests are read; half of it ends that; default 4 MiB. */
+    /**
+     * Sets the high-water mark of unsent bytes. Reading pauses above it and resumes at half of it;
+     * default 4 MiB.
+     */
     public RemotingOptions writeHighBytes(int bytes) {
         writeHighBytes = positive(bytes, "writeHighBytes");
         return this;
     }
 
-    /** With that much unsent, the connection is closed; default 64 MiB. */
+    /** Sets the number of unsent bytes at which a connection is closed; default 64 MiB. */
     public RemotingOptions writeLimitBytes(int bytes) {
         writeLimitBytes = positive(bytes, "writeLimitBytes");
         return this;
     }
 
     /**
-     * TLS for a server in that mode, for a client always if there is a context. Without a context
-     * TLS connections are closed in every mode.
+     * Configures TLS with a Netty context. A server applies the given mode; a client uses TLS
+     * whenever there is a context. Without a context, TLS connections are closed in every mode.
      */
     public RemotingOptions tls(TlsMode mode, @Nullable SslContext context) {
         if (mode == TlsMode.ENFORCING && context == null) {
@@ -94,9 +103,9 @@ public final class RemotingOptions {
     }
 
     /**
-     * Signs each request that is sent; default: none.
+     * Sets the credentials that sign each outgoing request; default: none.
      *
-     * @param keys asked each time, on the thread that sends; must not block
+     * @param keys called for each request, on the sending thread; must not block
      */
     public RemotingOptions credentials(Supplier<Optional<Credentials>> keys) {
         credentials = keys;
@@ -141,7 +150,7 @@ public final class RemotingOptions {
                 : sslContext.newHandler(allocator);
     }
 
-    /** Returns null for plaintext. */
+    /** Returns a client's TLS handler, or null for plaintext. */
     @Nullable SslHandler clientTls(ByteBufAllocator allocator, InetSocketAddress server) {
         if (sslContext != null) {
             return sslContext.newHandler(allocator, server.getHostString(), server.getPort());
@@ -149,7 +158,10 @@ public final class RemotingOptions {
         return tls.mode() == TlsMode.DISABLED ? null : new SslHandler(tls.newEngine(server));
     }
 
-    /** With a Netty context, a failed handshake fails the first call instead of the connect. */
+    /**
+     * Returns whether connecting includes the TLS handshake. With a Netty context, a failed
+     * handshake fails the first call instead.
+     */
     boolean connectAwaitsHandshake() {
         return sslContext == null;
     }

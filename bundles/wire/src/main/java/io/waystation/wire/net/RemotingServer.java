@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** A listening port whose connections' requests go to one handler. Methods: any thread. */
+/** A server that listens on one port and passes all requests to one handler. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class RemotingServer implements AutoCloseable {
 
@@ -53,10 +53,11 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /**
-     * Listens until {@link #close}.
+     * Starts a server, which listens until {@link #close}.
      *
-     * @param address port 0 = choose one, see {@link #address}
-     * @param threads stay the caller's; servers and clients may share them
+     * @param address the address to bind; port 0 selects a free port, see {@link #address}
+     * @param threads the I/O threads, which the caller must close; servers and clients may share
+     *     them
      * @throws IOException if the address cannot be bound
      */
     public static RemotingServer start(
@@ -72,7 +73,7 @@ public final class RemotingServer implements AutoCloseable {
         int high = options.writeHighBytes();
         return new ServerBootstrap()
                 .group(threads.group())
-                .channel(SocketKind.BEST.server())
+                .channel(NettyTransport.BEST.server())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .handler(new Admission())
@@ -107,7 +108,7 @@ public final class RemotingServer implements AutoCloseable {
                 .addLast(new ResetOnCrash(), new TlsDetector(connection, options), connection);
     }
 
-    /** Where this server listens, with the port that was chosen. */
+    /** Returns the bound address, with the actual port. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
     }
@@ -117,8 +118,8 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /**
-     * Closes the connections there are, after what was sent on them is written; does not wait. For
-     * clients that shall look for another server, and may come back.
+     * Flushes and closes all current connections without waiting, so that clients try another
+     * server. They may reconnect later.
      */
     public void sendAway() {
         connections.forEach(Connection::close);
@@ -137,15 +138,15 @@ public final class RemotingServer implements AutoCloseable {
                 Connection::reset);
     }
 
-    /** Takes no more connections; those there are stay. */
+    /** Stops accepting connections. Existing connections stay open. */
     public void stopAccepting() {
         closed = true;
         listener.close().awaitUninterruptibly();
     }
 
     /**
-     * Takes no more connections and closes those there are, after what was sent on them is written;
-     * waits up to 3 s. Not from an I/O thread.
+     * Stops accepting connections, then flushes and closes the existing ones, waiting up to 3 s.
+     * Must not be called from an I/O thread.
      */
     @Override
     public void close() {
@@ -153,7 +154,10 @@ public final class RemotingServer implements AutoCloseable {
         Connection.endAll(connections, Connection::close);
     }
 
-    /** Refuses on the accepting thread, so that a burst cannot pile up open descriptors. */
+    /**
+     * Enforces the connection limit on the accepting thread, so that a burst cannot accumulate open
+     * file descriptors.
+     */
     private final class Admission extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
@@ -167,7 +171,7 @@ public final class RemotingServer implements AutoCloseable {
                 LOG.warn(
                         "connection from {} refused: {}", channel.remoteAddress(), limit.refusal());
             }
-            // The only way to close a channel that has no event loop yet.
+            // This is the only way to close a channel that has no event loop yet.
             channel.unsafe().closeForcibly();
         }
     }

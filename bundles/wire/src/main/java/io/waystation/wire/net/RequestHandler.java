@@ -7,13 +7,14 @@ import io.waystation.wire.RemotingCommand;
 public interface RequestHandler {
 
     /**
-     * Called on the channel's I/O thread for every request, in the order of arrival; must not
-     * block. The answer is given by {@link RemotingChannel#respond}, now or later, from any thread,
-     * at most once. The request is released when this returns: whoever needs its body later retains
-     * it (see {@link RemotingCommand}).
+     * Handles a request. Called on the channel's I/O thread in order of arrival; must not block.
+     * Respond at most once with {@link RemotingChannel#respond}, now or later, from any thread. The
+     * request is released when this returns, so retain it if its body is needed later (see {@link
+     * RemotingCommand}).
      *
-     * @throws Exception a {@link io.waystation.wire.WireException} is answered with its code and
-     *     message, anything else with SYSTEM_ERROR; one log line each, the channel stays open
+     * @throws Exception to send an error response: a {@link io.waystation.wire.WireException}'s
+     *     code and message, otherwise SYSTEM_ERROR. The error is logged in one line, and the
+     *     channel stays open
      */
     void handle(RemotingChannel channel, RemotingCommand request) throws Exception;
 }

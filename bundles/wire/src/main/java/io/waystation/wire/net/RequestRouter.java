@@ -8,14 +8,14 @@ import io.waystation.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each request to the handler of its code. Routes are set up before the server starts and not
- * changed after.
+ * Dispatches each request to the handler for its code. Register all handlers before the server
+ * starts.
  */
 public final class RequestRouter implements RequestHandler {
 
     private final IntObjectHashMap<RequestHandler> handlers = new IntObjectHashMap<>();
 
-    /** The handler of a request code, one of {@link io.waystation.wire.RequestCode}. */
+    /** Registers the handler for a {@link io.waystation.wire.RequestCode}. */
     public RequestRouter on(int code, RequestHandler handler) {
         if (handlers.put(code, handler) != null) {
             throw new IllegalArgumentException("two handlers for code " + code);
@@ -32,7 +32,7 @@ public final class RequestRouter implements RequestHandler {
         handler.handle(channel, request);
     }
 
-    /** What a handler throws for a request code it does not serve. */
+    /** Returns the exception that a handler throws for an unsupported request code. */
     public static WireException notSupported(RemotingCommand request) {
         return new WireException(
                 ResponseCode.REQUEST_CODE_NOT_SUPPORTED,

@@ -20,7 +20,8 @@ final class ResetOnCrash extends ChannelOutboundHandlerAdapter {
     static void reset(Channel channel) {
         ChannelHandlerContext context = channel.pipeline().context(ResetOnCrash.class);
         if (context != null) {
-            // Starts at the next handler, so the socket keeps its option.
+            // Closing from this context bypasses this handler, so the socket keeps SO_LINGER 0 and
+            // is reset.
             context.close();
         }
     }

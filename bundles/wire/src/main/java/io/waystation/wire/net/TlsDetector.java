@@ -7,8 +7,9 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Looks at a connection's first byte: 0x16 starts a TLS handshake and never a frame, whose length
- * would be above 369 MB. Then puts TLS in its place or goes away.
+ * Detects TLS from a connection's first byte. The byte 0x16 starts a TLS handshake but never a
+ * frame, whose length would exceed 369 MB. The detector then replaces itself with a TLS handler or
+ * removes itself.
  */
 final class TlsDetector extends ByteToMessageDecoder {
 

@@ -1,10 +1,10 @@
 package io.waystation.wire.net;
 
-/** What a server does about TLS, which it recognises by a connection's first byte. */
+/** A server's TLS policy. The server detects TLS from a connection's first byte. */
 public enum TlsMode {
     /** TLS connections are closed. */
     DISABLED,
-    /** Both are served. */
+    /** Both TLS and plaintext connections are accepted. */
     PERMISSIVE,
     /** Plain connections are closed. */
     ENFORCING

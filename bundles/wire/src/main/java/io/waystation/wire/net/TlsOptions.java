@@ -51,7 +51,10 @@ public final class TlsOptions {
         return trusting(file, null);
     }
 
-    /** As {@link #trusting(Path)}, and also reads a PKCS #12 or JKS store with this password. */
+    /**
+     * Trusts only the certificates in a file, like {@link #trusting(Path)}. The file may also be a
+     * PKCS #12 or JKS store with this password.
+     */
     public static TlsOptions trusting(Path file, @Nullable String password) {
         return of(TrustFile.context(file, password));
     }

@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection on which nothing arrives, or whose peer takes nothing; much sooner if it
- * holds memory that others are waiting for. Checks a few times per limit instead of noting the time
- * of each message. On the connection's I/O thread only.
+ * Closes a connection that is idle or whose peer has stopped reading, and does so much sooner if
+ * the memory budget is exhausted. It checks a few times per timeout instead of recording the time
+ * of each message. Used only on the connection's I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Watchdog {
 
-    private static final int LOOKS_PER_LIMIT = 4;
+    private static final int CHECKS_PER_TIMEOUT = 4;
     private static final long CLOSE_MS = 1_000;
 
-    /** While its pool is exhausted, a transfer must advance this much in each period. */
+    /** The minimum progress of a transfer in each period while its memory pool is exhausted. */
     private static final long PROGRESS_BYTES_MIN = 64 << 10;
 
     private static final long PROGRESS_PERIOD_MS = 2_000;
@@ -29,15 +29,15 @@ final class Watchdog {
     private final MemoryBudget budget;
     private final long periodMs;
     private @Nullable ScheduledFuture<?> timer;
-    private boolean heard;
-    private int silentLooks;
-    private int stalledLooks;
+    private boolean hasReceived;
+    private int idleChecks;
+    private int stalledChecks;
     private long unsentBytes;
     private boolean hasSent;
     private boolean hasPartialFrame;
     private boolean isProgressCheckScheduled;
 
-    // What the peer has yet to transfer in the current period.
+    // The bytes that the peer must still transfer in the current period.
     private long sendDueBytes;
     private long receiveDueBytes;
 
@@ -46,18 +46,18 @@ final class Watchdog {
         this.connection = connection;
         this.channel = channel;
         this.options = options;
-        periodMs = Math.max(1, Math.min(options.idleMs(), options.stallMs()) / LOOKS_PER_LIMIT);
+        periodMs = Math.max(1, Math.min(options.idleMs(), options.stallMs()) / CHECKS_PER_TIMEOUT);
     }
 
     void start() {
         timer =
                 channel.eventLoop()
                         .scheduleWithFixedDelay(
-                                this::look, periodMs, periodMs, TimeUnit.MILLISECONDS);
+                                this::checkTimeouts, periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
     void received(int bytes, boolean endsInsideFrame) {
-        heard = true;
+        hasReceived = true;
         receiveDueBytes -= bytes;
         hasPartialFrame = endsInsideFrame;
         watchProgress();
@@ -67,7 +67,9 @@ final class Watchdog {
         receiveDueBytes = 0;
     }
 
-    /** This side has paused reading, so the peer is not to blame for an incomplete frame. */
+    /**
+     * Waives the required progress on an incomplete frame, because this side has paused reading.
+     */
     void throttled() {
         receiveDueBytes = 0;
     }
@@ -109,15 +111,15 @@ final class Watchdog {
         }
     }
 
-    private void look() {
-        // A connection that is not read from cannot be heard.
-        silentLooks = heard || connection.isPaused() ? 0 : silentLooks + 1;
-        heard = false;
-        stalledLooks = unsentBytes > 0 && !hasSent ? stalledLooks + 1 : 0;
+    private void checkTimeouts() {
+        // A paused connection receives nothing, so it does not count as idle.
+        idleChecks = hasReceived || connection.isPaused() ? 0 : idleChecks + 1;
+        hasReceived = false;
+        stalledChecks = unsentBytes > 0 && !hasSent ? stalledChecks + 1 : 0;
         hasSent = false;
-        if (silentLooks * periodMs >= options.idleMs()) {
+        if (idleChecks * periodMs >= options.idleMs()) {
             connection.reject("nothing received for " + options.idleMs() + " ms");
-        } else if (stalledLooks * periodMs >= options.stallMs()) {
+        } else if (stalledChecks * periodMs >= options.stallMs()) {
             connection.reject("it has read nothing for " + options.stallMs() + " ms");
         }
     }

@@ -10,8 +10,8 @@ import io.waystation.wire.RemotingCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames on their way out of one connection: small ones share a buffer, large bodies go as they
- * are. On the connection's I/O thread only.
+ * Batches the outbound frames of one connection. Small frames share a buffer, and large bodies are
+ * written without copying. Used only on the connection's I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class WriteBatch {
@@ -33,9 +33,10 @@ final class WriteBatch {
     }
 
     /**
-     * Adds a frame and takes the command's body over.
+     * Adds a frame and takes ownership of the command's body.
      *
-     * @throws IllegalArgumentException if the frame is too long; the command stays the caller's
+     * @throws IllegalArgumentException if the frame is too long; the caller then still owns the
+     *     command
      */
     void add(RemotingCommand command) {
         ByteBuf out = batch;
@@ -85,7 +86,7 @@ final class WriteBatch {
         context.write(buffer, context.newProgressivePromise().addListener(new Write(buffer)));
     }
 
-    /** Follows one buffer into the socket. */
+    /** Tracks the progress of writing one buffer to the socket. */
     private final class Write implements ChannelProgressiveFutureListener {
         private final int length;
         private final int capacity;

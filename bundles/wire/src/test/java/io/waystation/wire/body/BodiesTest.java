@@ -216,14 +216,14 @@ class BodiesTest {
                 "{\"clientID\":\"c\",\"withoutSub\":\"maybe\"}",
                 "{\"clientID\":\"c\",\"producerDataSet\":[null]}"
             })
-    void saysWhatIsWrongWithABody(String body) {
+    void rejectsMalformedBodyWithReason(String body) {
         BodyException e = assertThrows(BodyException.class, () -> HeartbeatData.decode(utf8(body)));
         assertEquals(ResponseCode.INVALID_PARAMETER, e.responseCode());
         assertTrue(String.valueOf(e.getMessage()).startsWith("body: "));
     }
 
     @Test
-    void boundsDepthAndNumberOfValues() {
+    void limitsDepthAndNumberOfValues() {
         assertThrows(
                 BodyException.class, () -> HeartbeatData.decode(utf8("{\"a\":".repeat(100_000))));
         String many = "{\"a\":[" + "1,".repeat(1_100_000) + "1]}";
@@ -231,7 +231,7 @@ class BodiesTest {
     }
 
     @Test
-    void refusesTagExpressionsThatMeanNothing() {
+    void rejectsTagExpressionWithoutTags() {
         assertThrows(BodyException.class, () -> SubscriptionData.of("T", "||", "TAG", 1));
         assertEquals("*", SubscriptionData.of("T", "", "TAG", 1).expression());
         assertTrue(SubscriptionData.of("T", "*", "TAG", 1).tagHashes().isEmpty());

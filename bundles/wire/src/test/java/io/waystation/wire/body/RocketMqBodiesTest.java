@@ -33,14 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Our bodies read by RocketMQ 5.5.0's own code, and its bodies by ours. */
+/** Tests that RocketMQ 5.5.0 decodes Waystation's bodies, and vice versa. */
 class RocketMqBodiesTest {
 
     private static final MessageQueue OURS = new MessageQueue("T", "b", 3);
     private static final org.apache.rocketmq.common.message.MessageQueue THEIRS =
             new org.apache.rocketmq.common.message.MessageQueue("T", "b", 3);
 
-    private static <T> T readByThem(byte[] body, Class<T> type) {
+    private static <T> T decodeWithRocketMq(byte[] body, Class<T> type) {
         return RemotingSerializable.decode(body, type);
     }
 
@@ -60,13 +60,14 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    void routesGoBothWays() {
+    void routesRoundTripThroughRocketMq() {
         byte[] body =
                 new TopicRouteData(
                                 List.of(broker()), List.of(new QueueData("b", 4, 8, 6, 0)), "b:4")
                         .encode();
         org.apache.rocketmq.remoting.protocol.route.TopicRouteData theirs =
-                readByThem(body, org.apache.rocketmq.remoting.protocol.route.TopicRouteData.class);
+                decodeWithRocketMq(
+                        body, org.apache.rocketmq.remoting.protocol.route.TopicRouteData.class);
         assertEquals("10.0.0.2:10911", theirs.getBrokerDatas().get(0).getBrokerAddrs().get(1L));
         assertEquals("z", theirs.getBrokerDatas().get(0).getZoneName());
         assertEquals(8, theirs.getQueueDatas().get(0).getWriteQueueNums());
@@ -78,9 +79,9 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    void clustersGoBothWays() {
+    void clustersRoundTripThroughRocketMq() {
         org.apache.rocketmq.remoting.protocol.body.ClusterInfo theirs =
-                readByThem(
+                decodeWithRocketMq(
                         new ClusterInfo(List.of(broker())).encode(),
                         org.apache.rocketmq.remoting.protocol.body.ClusterInfo.class);
         assertEquals(Set.of("b"), theirs.getClusterAddrTable().get("C"));
@@ -98,7 +99,7 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    void heartbeatsGoBothWays() {
+    void heartbeatsRoundTripThroughRocketMq() {
         org.apache.rocketmq.remoting.protocol.heartbeat.ConsumerData group =
                 new org.apache.rocketmq.remoting.protocol.heartbeat.ConsumerData();
         group.setGroupName("g");
@@ -126,7 +127,7 @@ class RocketMqBodiesTest {
         assertEquals(tags.getSubVersion(), subscription.version());
 
         org.apache.rocketmq.remoting.protocol.heartbeat.HeartbeatData again =
-                readByThem(
+                decodeWithRocketMq(
                         ours.encode(),
                         org.apache.rocketmq.remoting.protocol.heartbeat.HeartbeatData.class);
         assertEquals(theirs.getConsumerDataSet().toString(), again.getConsumerDataSet().toString());
@@ -134,10 +135,10 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    void statisticsWithQueuesAsKeysGoBothWays() {
+    void statisticsWithQueueKeysRoundTripThroughRocketMq() {
         Map<MessageQueue, ConsumeOffset> offsets = Map.of(OURS, new ConsumeOffset(9, 8, 7, 6));
         org.apache.rocketmq.remoting.protocol.admin.ConsumeStats theirs =
-                readByThem(
+                decodeWithRocketMq(
                         new ConsumeStats(2.5, offsets).encode(),
                         org.apache.rocketmq.remoting.protocol.admin.ConsumeStats.class);
         OffsetWrapper wrapper = at(theirs.getOffsetTable(), THEIRS);
@@ -147,7 +148,7 @@ class RocketMqBodiesTest {
         assertEquals(Set.of(OURS), ConsumeStats.decode(theirs.encode()).queues().keySet());
 
         org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable stats =
-                readByThem(
+                decodeWithRocketMq(
                         new TopicStatsTable(1.5, Map.of(OURS, new TopicOffset(1, 2, 3))).encode(),
                         org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable.class);
         assertEquals(Set.of(THEIRS), stats.getOffsetTable().keySet());
@@ -155,7 +156,7 @@ class RocketMqBodiesTest {
         assertEquals(1.5, TopicStatsTable.decode(stats.encode()).putTps());
 
         org.apache.rocketmq.remoting.protocol.body.ResetOffsetBody reset =
-                readByThem(
+                decodeWithRocketMq(
                         new ResetOffsetBody(Map.of(OURS, 17L)).encode(),
                         org.apache.rocketmq.remoting.protocol.body.ResetOffsetBody.class);
         assertEquals(Map.of(THEIRS, 17L), reset.getOffsetTable());
@@ -163,7 +164,7 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    void locksGoBothWays() {
+    void locksRoundTripThroughRocketMq() {
         LockBatchRequestBody theirs = new LockBatchRequestBody();
         theirs.setClientId("c");
         theirs.setConsumerGroup("g");
@@ -171,20 +172,21 @@ class RocketMqBodiesTest {
         LockBatchRequest ours = LockBatchRequest.decode(theirs.encode());
         assertEquals(Set.of(OURS), ours.queues());
         assertEquals(
-                Set.of(THEIRS), readByThem(ours.encode(), LockBatchRequestBody.class).getMqSet());
+                Set.of(THEIRS),
+                decodeWithRocketMq(ours.encode(), LockBatchRequestBody.class).getMqSet());
         assertEquals(
                 Set.of(THEIRS),
-                readByThem(
+                decodeWithRocketMq(
                                 new LockBatchResponse(Set.of(OURS)).encode(),
                                 LockBatchResponseBody.class)
                         .getLockOKMQSet());
     }
 
     @Test
-    void tablesAndListsAreReadByThem() {
+    void rocketMqDecodesTablesAndLists() {
         DataVersion version = new DataVersion(0, 1, 2);
         TopicConfigSerializeWrapper topics =
-                readByThem(
+                decodeWithRocketMq(
                         TopicConfig.encodeTable(
                                 Map.of("T", new TopicConfig("T", 4, 8, 6, true)), version),
                         TopicConfigSerializeWrapper.class);
@@ -199,7 +201,7 @@ class RocketMqBodiesTest {
                         .next()
                         .writeQueueNums());
         SubscriptionGroupWrapper groups =
-                readByThem(
+                decodeWithRocketMq(
                         SubscriptionGroupConfig.encodeTable(
                                 Map.of("g", new SubscriptionGroupConfig("g", 3)), version),
                         SubscriptionGroupWrapper.class);
@@ -213,11 +215,12 @@ class RocketMqBodiesTest {
                         .retryMaxTimes());
         assertEquals(
                 Set.of("T", "U"),
-                readByThem(NameList.topics(List.of("T", "U")), TopicList.class).getTopicList());
+                decodeWithRocketMq(NameList.topics(List.of("T", "U")), TopicList.class)
+                        .getTopicList());
     }
 
     @Test
-    void connectionsAndClientConfigGoBothWays() {
+    void connectionsAndClientConfigRoundTripThroughRocketMq() {
         SubscriptionData subscription = SubscriptionData.of("T", "a", "TAG", 5);
         ConsumerData group =
                 new ConsumerData(
@@ -228,7 +231,7 @@ class RocketMqBodiesTest {
                         List.of(subscription));
         ClientConnection member = new ClientConnection("c", "10.0.0.1:5", 0, 513);
         ConsumerConnection theirs =
-                readByThem(
+                decodeWithRocketMq(
                         ClientConnection.encodeConsumers(List.of(member), group),
                         ConsumerConnection.class);
         assertEquals(1, theirs.getConnectionSet().size());
@@ -242,11 +245,12 @@ class RocketMqBodiesTest {
         check.setSubscriptionData(tags());
         CheckClientConfig ours = CheckClientConfig.decode(check.encode());
         assertEquals("a||b", ours.subscription().expression());
-        assertEquals("g", readByThem(ours.encode(), CheckClientRequestBody.class).getGroup());
+        assertEquals(
+                "g", decodeWithRocketMq(ours.encode(), CheckClientRequestBody.class).getGroup());
     }
 
     @Test
-    void whatAConsumerSubscribesToIsReadFromItsState() {
+    void decodesSubscriptionsFromRunningInfo() {
         org.apache.rocketmq.remoting.protocol.heartbeat.SubscriptionData tags = tags();
         org.apache.rocketmq.remoting.protocol.body.ConsumerRunningInfo info =
                 new org.apache.rocketmq.remoting.protocol.body.ConsumerRunningInfo();
@@ -259,10 +263,10 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // of one body that 4.9 still asks for
-    void whatOperatorsLookAtIsReadByThem() {
+    @SuppressWarnings("deprecation") // RocketMQ 4.9 still uses a body that 5.5.0 deprecates.
+    void rocketMqDecodesAdminBodies() {
         GetConsumerStatusBody status =
-                readByThem(
+                decodeWithRocketMq(
                         ConsumerStatus.encode(Map.of("c", Map.of(OURS, 7L))),
                         GetConsumerStatusBody.class);
         assertEquals(Map.of("c", Map.of(THEIRS, 7L)), status.getConsumerTable());
@@ -270,7 +274,7 @@ class RocketMqBodiesTest {
         assertEquals(Map.of(OURS, 8L), ConsumerStatus.decodeMember(status.encode()));
 
         QueueTimeSpan span =
-                readByThem(
+                decodeWithRocketMq(
                                 ConsumeTimeSpan.encode(
                                         List.of(new ConsumeTimeSpan(OURS, 1, 2, 3, 4))),
                                 QueryConsumeTimeSpanBody.class)
@@ -281,26 +285,26 @@ class RocketMqBodiesTest {
 
         ConsumeStats stats = new ConsumeStats(1, Map.of(OURS, new ConsumeOffset(9, 4, 4, 0)));
         ConsumeStatsList all =
-                readByThem(
+                decodeWithRocketMq(
                         new BrokerConsumeStats("127.0.0.1:1").add("g", stats).encode(),
                         ConsumeStatsList.class);
         assertEquals(5, all.getTotalDiff());
         assertEquals(Set.of("g"), all.getConsumeStatsList().get(0).keySet());
 
         BrokerStatsData traffic =
-                readByThem(new TrafficStats(60, 2, 3).encode(), BrokerStatsData.class);
+                decodeWithRocketMq(new TrafficStats(60, 2, 3).encode(), BrokerStatsData.class);
         assertEquals(1, traffic.getStatsMinute().getTps());
         assertEquals(3, traffic.getStatsDay().getSum());
 
         ClientConnection producer = new ClientConnection("c", "10.0.0.1:5", 0, 513);
         ProducerTableInfo producers =
-                readByThem(
+                decodeWithRocketMq(
                         ClientConnection.encodeProducerTable(Map.of("p", List.of(producer))),
                         ProducerTableInfo.class);
         assertEquals("c", at(producers.getData(), "p").get(0).getClientId());
 
         HARuntimeInfo master =
-                readByThem(
+                decodeWithRocketMq(
                         ReplicationStatus.encodeMaster(
                                 9, List.of(new ReplicationStatus.Follower("h:1", 7, 2, true))),
                         HARuntimeInfo.class);
@@ -308,15 +312,16 @@ class RocketMqBodiesTest {
         assertEquals(1, master.getInSyncSlaveNums());
         assertEquals(2, master.getHaConnectionInfo().get(0).getDiff());
         HARuntimeInfo slave =
-                readByThem(ReplicationStatus.encodeSlave("h:2", 9, 8, 3, 4), HARuntimeInfo.class);
+                decodeWithRocketMq(
+                        ReplicationStatus.encodeSlave("h:2", 9, 8, 3, 4), HARuntimeInfo.class);
         assertEquals("h:2", slave.getHaClientRuntimeInfo().getMasterAddr());
         assertEquals(8, slave.getHaClientRuntimeInfo().getMasterFlushOffset());
 
         SubscriptionData subscription = SubscriptionData.of("T", "a", "TAG", 5);
-        QuerySubscriptionResponseBody answer =
-                readByThem(
+        QuerySubscriptionResponseBody response =
+                decodeWithRocketMq(
                         SubscriptionData.encodeAnswer("g", "T", subscription),
                         QuerySubscriptionResponseBody.class);
-        assertEquals("a", answer.getSubscriptionData().getSubString());
+        assertEquals("a", response.getSubscriptionData().getSubString());
     }
 }

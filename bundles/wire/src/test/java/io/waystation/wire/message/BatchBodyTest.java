@@ -22,7 +22,7 @@ class BatchBodyTest {
     }
 
     @Test
-    void stepsOverItsMessages() {
+    void iteratesOverMessages() {
         BatchBody batch = new BatchBody(batch());
         assertTrue(batch.next());
         assertEquals(7, batch.flag());
@@ -38,15 +38,15 @@ class BatchBodyTest {
 
     @Test
     void refusesEveryTruncationBetweenMessages() {
-        ByteBuffer whole = batch();
-        int first = whole.getInt(0);
-        int second = first + whole.getInt(first);
-        for (int length = 1; length < whole.limit(); length++) {
+        ByteBuffer complete = batch();
+        int first = complete.getInt(0);
+        int second = first + complete.getInt(first);
+        for (int length = 1; length < complete.limit(); length++) {
             if (length == first || length == second) {
                 continue;
             }
-            BatchBody cut = new BatchBody(whole.duplicate().limit(length));
-            assertThrows(MessageFormatException.class, () -> readAll(cut), "at " + length);
+            BatchBody truncated = new BatchBody(complete.duplicate().limit(length));
+            assertThrows(MessageFormatException.class, () -> readAll(truncated), "at " + length);
         }
     }
 

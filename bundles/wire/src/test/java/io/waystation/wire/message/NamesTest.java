@@ -15,7 +15,7 @@ class NamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"T", "a-b_C|9", "%RETRY%g", "%RETRY%g+t", "%sys%", "TBW102"})
-    void takesLegalTopics(String topic) {
+    void acceptsLegalTopics(String topic) {
         assertNull(Names.topicProblem(topic));
     }
 
@@ -26,7 +26,7 @@ class NamesTest {
     }
 
     @Test
-    void boundsLengths() {
+    void limitsLengths() {
         assertNull(Names.topicProblem("x".repeat(127)));
         assertNotNull(Names.topicProblem("x".repeat(128)));
         assertNull(Names.topicProblem("%DLQ%" + "x".repeat(385)));
@@ -37,7 +37,7 @@ class NamesTest {
     }
 
     @Test
-    void knowsSystemTopics() {
+    void identifiesSystemTopics() {
         assertTrue(Names.isSystemTopic("SCHEDULE_TOPIC_XXXX"));
         assertTrue(Names.isSystemTopic("rmq_sys_anything"));
         assertTrue(Names.isSystemTopic("TBW102"));
@@ -55,7 +55,7 @@ class NamesTest {
                 "0A00000100001234000000000000000G5",
                 "zz000001000012340000000000000005"
             })
-    void refusesTextThatIsNoMessageId(String id) {
+    void rejectsMalformedMessageId(String id) {
         assertThrows(MessageFormatException.class, () -> OffsetMessageId.decode(id));
     }
 }

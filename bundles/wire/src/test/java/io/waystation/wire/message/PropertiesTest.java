@@ -34,7 +34,7 @@ class PropertiesTest {
     }
 
     @Test
-    void readsBlocksThatClientsWriteOddly() {
+    void readsIrregularBlocks() {
         assertEquals("v", MessageProperties.get(utf8("a\u0001v"), "a"));
         assertEquals("2", MessageProperties.get(utf8("a\u00011\u0002a\u00012\u0002"), "a"));
         assertEquals("", MessageProperties.get(utf8("a\u0001\u0002"), "a"));
@@ -84,7 +84,7 @@ class PropertiesTest {
     }
 
     @Test
-    void mapsGoThereAndBack() {
+    void roundTripsMaps() {
         Map<String, String> map = new LinkedHashMap<>();
         map.put("a", "1");
         map.put("b", "");

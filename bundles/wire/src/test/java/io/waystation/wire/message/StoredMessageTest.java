@@ -69,7 +69,7 @@ class StoredMessageTest {
         assertEquals(expected, HexFormat.of().formatHex(written(sample()).array()));
     }
 
-    /** Java's own checksum, without its sign bit. */
+    /** Returns the CRC-32 of a text without its sign bit, in hex. */
     private static String crc(String text) {
         java.util.zip.CRC32 crc = new java.util.zip.CRC32();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
@@ -148,7 +148,7 @@ class StoredMessageTest {
     }
 
     @Test
-    void resetForgetsEverything() {
+    void resetClearsAllFields() {
         ByteBuffer fresh = written(new MessageWriter());
         assertEquals(fresh, written(sample().reset()));
         assertEquals(StoredMessage.BYTES_MIN, fresh.remaining());
@@ -156,10 +156,11 @@ class StoredMessageTest {
 
     @Test
     void refusesEveryTruncation() {
-        ByteBuffer whole = written(sample());
-        for (int length = 0; length < whole.limit(); length++) {
-            ByteBuffer cut = whole.duplicate().limit(length);
-            assertThrows(MessageFormatException.class, () -> new StoredMessage().wrap(cut, 0));
+        ByteBuffer complete = written(sample());
+        for (int length = 0; length < complete.limit(); length++) {
+            ByteBuffer truncated = complete.duplicate().limit(length);
+            assertThrows(
+                    MessageFormatException.class, () -> new StoredMessage().wrap(truncated, 0));
         }
     }
 
@@ -167,9 +168,9 @@ class StoredMessageTest {
     void noFlippedByteReadsOutsideTheMessage() {
         long seed = 42;
         Random random = new Random(seed);
-        byte[] whole = written(sample()).array();
+        byte[] complete = written(sample()).array();
         for (int round = 0; round < 20_000; round++) {
-            byte[] bytes = whole.clone();
+            byte[] bytes = complete.clone();
             for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
@@ -197,7 +198,7 @@ class StoredMessageTest {
     }
 
     @Test
-    void seesAChangedBody() {
+    void detectsCorruptBody() {
         ByteBuffer bytes = written(sample());
         StoredMessage message = new StoredMessage().wrap(bytes, 0);
         bytes.put(bytes.limit() - 13, (byte) 'H');

@@ -35,7 +35,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Seeded bad input: every outcome is an answer or a closed connection, and nothing else. */
+/**
+ * Sends seeded malformed input and checks that the only outcomes are a response or a closed
+ * connection.
+ */
 class FuzzTest {
 
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_122L);
@@ -49,7 +52,7 @@ class FuzzTest {
         leaks.assertNone();
     }
 
-    /** Reads everything of a request, as a broker would. */
+    /** Decodes a request's header and body, as a broker would. */
     private static void readAll(RemotingCommand request) {
         ByteBuffer body = ByteBuffer.wrap(request.bodyBytes());
         switch (request.code()) {
@@ -72,8 +75,8 @@ class FuzzTest {
         }
     }
 
-    private static RemotingCommand send(int code, Serialization by, byte[] body) {
-        return RemotingCommand.request(code, by)
+    private static RemotingCommand send(int code, Serialization serialization, byte[] body) {
+        return RemotingCommand.request(code, serialization)
                 .add("a", "pg")
                 .add("b", "topic")
                 .add("c", "TBW102")
@@ -87,8 +90,8 @@ class FuzzTest {
                 .withBody(body);
     }
 
-    private static RemotingCommand pull(Serialization by) {
-        return RemotingCommand.request(RequestCode.PULL_MESSAGE, by)
+    private static RemotingCommand pull(Serialization serialization) {
+        return RemotingCommand.request(RequestCode.PULL_MESSAGE, serialization)
                 .add("consumerGroup", "cg")
                 .add("topic", "topic")
                 .add("queueId", 0)
@@ -125,21 +128,25 @@ class FuzzTest {
         byte[] lock = new LockBatchRequest("cg", "client", false, queue).encode();
         byte[] config = new CheckClientConfig("client", "cg", tags).encode();
         List<byte[]> frames = new ArrayList<>();
-        for (Serialization by : Serialization.values()) {
-            frames.add(RawClient.frame(send(RequestCode.SEND_MESSAGE_V2, by, new byte[100])));
-            frames.add(RawClient.frame(send(RequestCode.SEND_BATCH_MESSAGE, by, batch())));
-            frames.add(RawClient.frame(pull(by)));
-            frames.add(frame(RequestCode.HEART_BEAT, by, heartbeat));
-            frames.add(frame(RequestCode.LOCK_BATCH_MQ, by, lock));
-            frames.add(frame(RequestCode.CHECK_CLIENT_CONFIG, by, config));
-            RemotingCommand route = RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, by);
+        for (Serialization serialization : Serialization.values()) {
+            frames.add(
+                    RawClient.frame(
+                            send(RequestCode.SEND_MESSAGE_V2, serialization, new byte[100])));
+            frames.add(
+                    RawClient.frame(send(RequestCode.SEND_BATCH_MESSAGE, serialization, batch())));
+            frames.add(RawClient.frame(pull(serialization)));
+            frames.add(frame(RequestCode.HEART_BEAT, serialization, heartbeat));
+            frames.add(frame(RequestCode.LOCK_BATCH_MQ, serialization, lock));
+            frames.add(frame(RequestCode.CHECK_CLIENT_CONFIG, serialization, config));
+            RemotingCommand route =
+                    RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, serialization);
             frames.add(RawClient.frame(route.add("topic", "topic").add("__ZONE_MODE", true)));
         }
         return frames;
     }
 
-    private static byte[] frame(int code, Serialization by, byte[] body) {
-        return RawClient.frame(RemotingCommand.request(code, by).withBody(body));
+    private static byte[] frame(int code, Serialization serialization, byte[] body) {
+        return RawClient.frame(RemotingCommand.request(code, serialization).withBody(body));
     }
 
     private static byte[] mutated(byte[] frame, Random random) {
@@ -159,7 +166,7 @@ class FuzzTest {
                 System.arraycopy(bytes, from, bytes, to, Math.min(length, bytes.length - to));
             }
             default -> {
-                // Cut short with lengths that fit: the header or body ends early.
+                // Truncate the frame and fix up its lengths, so that the header or body ends early.
                 int length = 8 + random.nextInt(bytes.length - 8);
                 ByteBuffer cut = ByteBuffer.allocate(length).put(bytes, 0, length);
                 int header = cut.getInt(4) & 0xffffff;
@@ -202,26 +209,26 @@ class FuzzTest {
     }
 
     @Test
-    void badInputHarmsNoOtherConnection() throws IOException {
+    void malformedInputDoesNotAffectOtherConnections() throws IOException {
         Random random = new Random(SEED);
         List<byte[]> good = goodFrames();
         RequestHandler reading =
                 (channel, request) -> {
                     readAll(request);
-                    Ends.echo(channel, request);
+                    LoopbackPair.echo(channel, request);
                 };
         RemotingOptions options = new RemotingOptions().frameBytesMax(100_000).idleMs(60_000);
         try (LogLines log = new LogLines();
-                Ends ends = new Ends(reading, Ends.NOTHING, options);
-                RawClient other = new RawClient(ends.server.address())) {
+                LoopbackPair pair = new LoopbackPair(reading, LoopbackPair.NO_HANDLERS, options);
+                RawClient other = new RawClient(pair.server.address())) {
             for (int round = 0; round < CONNECTION_ROUNDS; round++) {
-                attack(ends, good, random);
+                attack(pair, good, random);
                 byte[] frame = good.get(round % good.size());
                 other.send(frame);
                 RemotingCommand response = other.receive();
                 assertEquals(0, response.code(), "seed " + SEED + " round " + round);
             }
-            Ends.await("attackers are gone", () -> ends.server.connectionCount() == 1);
+            LoopbackPair.await("attackers are gone", () -> pair.server.connectionCount() == 1);
             for (String line : log.lines()) {
                 assertTrue(!line.contains(ResponseCode.describe(1)), line);
                 assertTrue(!line.contains("failed"), line);
@@ -229,8 +236,9 @@ class FuzzTest {
         }
     }
 
-    private static void attack(Ends ends, List<byte[]> good, Random random) throws IOException {
-        try (RawClient attacker = new RawClient(ends.server.address())) {
+    private static void attack(LoopbackPair pair, List<byte[]> good, Random random)
+            throws IOException {
+        try (RawClient attacker = new RawClient(pair.server.address())) {
             for (int frames = 1 + random.nextInt(5); frames > 0; frames--) {
                 if (random.nextInt(4) == 0) {
                     byte[] noise = new byte[random.nextInt(300)];

@@ -24,11 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What a peer may do to a server, and does not. */
+/** Tests that a server withstands malformed, idle and slow peers. */
 class HardeningTest {
 
-    /** Shorter than any for which a connection is closed here. */
-    private static final long SILENCE_NS = 500_000_000;
+    /** A pause that is shorter than every idle timeout in these tests. */
+    private static final long SHORT_PAUSE_NS = 500_000_000;
 
     private static final int TRIES_MAX = 20;
 
@@ -41,8 +41,8 @@ class HardeningTest {
         leaks.assertNone();
     }
 
-    private static Ends ends(RemotingOptions options) {
-        return new Ends(Ends::echo, Ends.NOTHING, options);
+    private static LoopbackPair pair(RemotingOptions options) {
+        return new LoopbackPair(LoopbackPair::echo, LoopbackPair.NO_HANDLERS, options);
     }
 
     private static byte[] request(int n, int bodyLength) {
@@ -63,10 +63,10 @@ class HardeningTest {
                 "00000006" + "00000002" + "7b7d", // JSON without a code
                 "00000006" + "01000002" + "0001" // cut binary header
             })
-    void closesAConnectionThatSendsNoFrames(String hex) throws IOException {
-        try (Ends ends = ends(new RemotingOptions());
-                RawClient bad = new RawClient(ends.server.address());
-                RawClient good = new RawClient(ends.server.address())) {
+    void closesConnectionOnMalformedFrame(String hex) throws IOException {
+        try (LoopbackPair pair = pair(new RemotingOptions());
+                RawClient bad = new RawClient(pair.server.address());
+                RawClient good = new RawClient(pair.server.address())) {
             good.send(request(1, 10));
             assertEquals(0, good.receive().code());
             bad.send(HexFormat.of().parseHex(hex));
@@ -82,8 +82,8 @@ class HardeningTest {
     @Test
     void logsThatAClientUsesGrpc() throws IOException {
         try (LogLines log = new LogLines();
-                Ends ends = ends(new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
+                LoopbackPair pair = pair(new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
             client.send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertTrue(client.isClosedByServer());
             assertTrue(log.lines().toString().contains("gRPC"), log.lines().toString());
@@ -91,9 +91,9 @@ class HardeningTest {
     }
 
     @Test
-    void servesWhatCameBeforeTheBadBytes() throws IOException {
-        try (Ends ends = ends(new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
+    void servesRequestsBeforeMalformedFrame() throws IOException {
+        try (LoopbackPair pair = pair(new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
             byte[] good = request(7, 10);
             byte[] both = Arrays.copyOf(good, good.length + 8);
             client.send(both);
@@ -103,9 +103,9 @@ class HardeningTest {
     }
 
     @Test
-    void takesFramesInPiecesOfAnySize() throws IOException {
-        try (Ends ends = ends(new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
+    void reassemblesFragmentedFrames() throws IOException {
+        try (LoopbackPair pair = pair(new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             int frames = 30;
             for (int n = 0; n < frames; n++) {
@@ -124,21 +124,22 @@ class HardeningTest {
     }
 
     @Test
-    void aPromisedLengthCostsNoMemory() throws IOException {
-        try (Ends ends = ends(new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
+    void doesNotAllocateDeclaredFrameLength() throws IOException {
+        try (LoopbackPair pair = pair(new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
             ByteBuffer start = ByteBuffer.allocate(1000).putInt(15_000_000);
             start.putInt(100);
             client.send(start.array());
-            Ends.await("connected", () -> ends.server.connectionCount() == 1);
-            // Released when the connection ends in the middle of the frame: the leak check sees.
+            LoopbackPair.await("connected", () -> pair.server.connectionCount() == 1);
+            // The leak check verifies that the partial frame is released when the connection
+            // closes.
         }
     }
 
     @Test
     void respectsASmallerFrameLimit() throws IOException {
-        try (Ends ends = ends(new RemotingOptions().frameBytesMax(1000));
-                RawClient client = new RawClient(ends.server.address())) {
+        try (LoopbackPair pair = pair(new RemotingOptions().frameBytesMax(1000));
+                RawClient client = new RawClient(pair.server.address())) {
             client.send(request(1, 500));
             assertEquals(1, client.receive().opaque());
             client.send(request(1, 1000));
@@ -148,34 +149,37 @@ class HardeningTest {
     }
 
     @Test
-    void closesASilentConnection() throws IOException {
+    void closesIdleConnection() throws IOException {
         int tries = 1;
-        while (!onlyTheSilentOneIsClosed()) {
-            assertTrue(++tries <= TRIES_MAX, "this thread stands still all the time");
+        while (!onlyIdleConnectionIsClosed()) {
+            assertTrue(++tries <= TRIES_MAX, "this thread stalled in every attempt");
         }
         assertTrue(log.lines().get(0).endsWith("nothing received for 1000 ms"));
     }
 
-    /** False when this thread stood still, so that both were silent. */
-    private static boolean onlyTheSilentOneIsClosed() throws IOException {
-        long spokeNs = System.nanoTime();
-        try (Ends ends = ends(new RemotingOptions().idleMs(1_000));
-                RawClient silent = new RawClient(ends.server.address());
-                RawClient talking = new RawClient(ends.server.address())) {
+    /**
+     * Returns false if this thread stalled, so that both connections were idle and the run must be
+     * repeated.
+     */
+    private static boolean onlyIdleConnectionIsClosed() throws IOException {
+        long lastSendNs = System.nanoTime();
+        try (LoopbackPair pair = pair(new RemotingOptions().idleMs(1_000));
+                RawClient idle = new RawClient(pair.server.address());
+                RawClient active = new RawClient(pair.server.address())) {
             int sent = 0;
             long endNs = System.nanoTime() + 2_000_000_000L;
             while (System.nanoTime() < endNs) {
-                long speaksNs = System.nanoTime();
-                talking.send(request(++sent, 0));
-                assertEquals(sent, talking.receive().opaque());
-                spokeNs = speaksNs;
+                long sendNs = System.nanoTime();
+                active.send(request(++sent, 0));
+                assertEquals(sent, active.receive().opaque());
+                lastSendNs = sendNs;
             }
-            assertTrue(silent.isClosedByServer());
-            talking.send(request(9, 0));
-            assertEquals(9, talking.receive().opaque());
+            assertTrue(idle.isClosedByServer());
+            active.send(request(9, 0));
+            assertEquals(9, active.receive().opaque());
             return true;
         } catch (IOException closed) {
-            if (System.nanoTime() - spokeNs < SILENCE_NS) {
+            if (System.nanoTime() - lastSendNs < SHORT_PAUSE_NS) {
                 throw closed;
             }
             return false;
@@ -192,9 +196,9 @@ class HardeningTest {
                     channel.respond(request.response(0).withBody(new byte[50_000]));
                 };
         int requests = 100_000;
-        try (Ends ends = new Ends(counting, Ends.NOTHING, options);
-                RawClient deaf = new RawClient(ends.server.address());
-                RawClient good = new RawClient(ends.server.address())) {
+        try (LoopbackPair pair = new LoopbackPair(counting, LoopbackPair.NO_HANDLERS, options);
+                RawClient nonReading = new RawClient(pair.server.address());
+                RawClient good = new RawClient(pair.server.address())) {
             byte[] request = request(1, 0);
             Thread flood =
                     Thread.ofPlatform()
@@ -203,15 +207,15 @@ class HardeningTest {
                                     () -> {
                                         try {
                                             for (int i = 0; i < requests; i++) {
-                                                deaf.send(request);
+                                                nonReading.send(request);
                                             }
                                         } catch (IOException e) {
                                             Thread.currentThread().interrupt();
                                         }
                                     });
-            Ends.await("stalled and closed", () -> log.lines().size() == 1);
+            LoopbackPair.await("stalled and closed", () -> log.lines().size() == 1);
             assertTrue(log.lines().get(0).contains("has read nothing"), log.lines().toString());
-            // One read's worth of requests at the most was served after the pause.
+            // At most one read's worth of requests was served after the pause.
             assertTrue(served.get() < 5_000, served + " served");
             good.send(request(2, 0));
             assertEquals(2, good.receive().opaque());
@@ -228,25 +232,25 @@ class HardeningTest {
     }
 
     @Test
-    void closesAPeerThatHasTooMuchToRead() throws IOException {
+    void closesConnectionAboveWriteLimit() throws IOException {
         RemotingOptions options =
                 new RemotingOptions().writeHighBytes(100_000).writeLimitBytes(1_000_000);
-        RequestHandler generous =
+        RequestHandler flooding =
                 (channel, request) -> {
                     for (int i = 0; i < 1_000 && channel.isOpen(); i++) {
                         channel.sendOneWay(RemotingCommand.request(40).withBody(new byte[50_000]));
                     }
                 };
-        try (Ends ends = new Ends(generous, Ends.NOTHING, options);
-                RawClient deaf = new RawClient(ends.server.address())) {
-            // The half of a second request is read with the first, and thrown away.
+        try (LoopbackPair pair = new LoopbackPair(flooding, LoopbackPair.NO_HANDLERS, options);
+                RawClient nonReading = new RawClient(pair.server.address())) {
+            // Half of a second request is read with the first, and must be released on close.
             byte[] request = request(1, 0);
             byte[] oneAndAHalf = Arrays.copyOf(request, request.length + request.length / 2);
             System.arraycopy(request, 0, oneAndAHalf, request.length, request.length / 2);
-            deaf.send(oneAndAHalf);
-            Ends.await("closed", () -> log.lines().size() == 1);
+            nonReading.send(oneAndAHalf);
+            LoopbackPair.await("closed", () -> log.lines().size() == 1);
             assertTrue(log.lines().get(0).contains("more than 1000000 bytes"));
-            Ends.await("gone", () -> ends.server.connectionCount() == 0);
+            LoopbackPair.await("gone", () -> pair.server.connectionCount() == 0);
         }
     }
 
@@ -258,7 +262,7 @@ class HardeningTest {
                     if (first.complete(channel)) {
                         channel.pauseReading();
                     }
-                    Ends.echo(channel, request);
+                    LoopbackPair.echo(channel, request);
                 };
         byte[] frame = request(1, 100);
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -280,14 +284,16 @@ class HardeningTest {
     }
 
     @Test
-    void anEndThatIsMeantIsNotLogged() throws IOException {
-        RequestHandler lastWords =
+    void doesNotLogDeliberateClose() throws IOException {
+        RequestHandler respondAndClose =
                 (channel, request) -> {
-                    Ends.echo(channel, request);
+                    LoopbackPair.echo(channel, request);
                     channel.close();
                 };
-        try (Ends ends = new Ends(lastWords, Ends.NOTHING, new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
+        try (LoopbackPair pair =
+                        new LoopbackPair(
+                                respondAndClose, LoopbackPair.NO_HANDLERS, new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
             client.send(request(1, 0));
             assertEquals(1, client.receive().opaque());
             assertTrue(client.isClosedByServer());
@@ -296,9 +302,9 @@ class HardeningTest {
     }
 
     @Test
-    void takesBothSerialisationsOnOneConnection() throws IOException {
-        try (Ends ends = ends(new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
+    void acceptsBothSerialisationsOnOneConnection() throws IOException {
+        try (LoopbackPair pair = pair(new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
             client.send(RawClient.frame(RemotingCommand.request(1, Serialization.BINARY)));
             assertEquals(Serialization.BINARY, client.receive().serialization());
             client.send(request(2, 0));
@@ -312,16 +318,18 @@ class HardeningTest {
                 (channel, request) -> {
                     throw RequestRouter.notSupported(request);
                 };
-        try (Ends ends = new Ends(refusing, Ends.NOTHING, new RemotingOptions());
-                RawClient client = new RawClient(ends.server.address())) {
-            long beganNs = System.nanoTime();
+        try (LoopbackPair pair =
+                        new LoopbackPair(
+                                refusing, LoopbackPair.NO_HANDLERS, new RemotingOptions());
+                RawClient client = new RawClient(pair.server.address())) {
+            long startNs = System.nanoTime();
             for (int i = 0; i < 500; i++) {
                 client.send(request(i, 0));
                 assertEquals(3, client.receive().code());
             }
-            long tookS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNs);
-            // Ten in a second, and how many were left out.
-            long linesMax = 11 * (tookS + 2);
+            long elapsedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+            // Each second allows ten lines and one line with the suppressed count.
+            long linesMax = 11 * (elapsedS + 2);
             assertTrue(log.lines().size() <= linesMax, log.lines().size() + " lines");
             assertTrue(log.lines().size() >= 10);
         }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Buffers that were collected before they were released, as Netty's detector sees them. */
+/** Collects the buffer leaks that Netty's leak detector reports. */
 final class Leaks {
 
     private static final AtomicInteger BAITS = new AtomicInteger();
@@ -25,24 +25,28 @@ final class Leaks {
         ByteBufUtil.setLeakListener((type, records) -> found.add(records));
     }
 
-    /** Starts to listen; detection must be paranoid, or a leak could be missed. */
+    /** Starts collecting leaks. The detection level must be PARANOID, or a leak could be missed. */
     static Leaks watch() {
         assertEquals(ResourceLeakDetector.Level.PARANOID, ResourceLeakDetector.getLevel());
         return new Leaks();
     }
 
-    /** Fails if a buffer was leaked since the start; a leak of its own shows that it would see. */
+    /**
+     * Fails if a buffer has leaked since {@link #watch}. A deliberate leak proves that the detector
+     * is working.
+     */
     void assertNone() {
-        // A leak with the same record as an earlier one is not reported again.
+        // The hint must be unique, because the detector does not report identical leak records
+        // twice.
         String bait = "left here on purpose " + BAITS.incrementAndGet() + ".";
         dropBait(bait);
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         while (found.stream().noneMatch(records -> records.contains(bait))) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("the detector is blind");
+                throw new AssertionError("the leak detector did not report the deliberate leak");
             }
             System.gc();
-            // The detector reports when a buffer is made.
+            // The detector reports leaks only when a buffer is allocated.
             ByteBufAllocator.DEFAULT.directBuffer(64).release();
         }
         assertEquals(List.of(), found.stream().filter(records -> !records.contains(bait)).toList());

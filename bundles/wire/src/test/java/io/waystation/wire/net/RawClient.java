@@ -20,7 +20,7 @@ final class RawClient implements AutoCloseable {
 
     RawClient(InetSocketAddress address) throws IOException {
         socket.connect(address);
-        socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(Ends.WAIT_S));
+        socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(LoopbackPair.WAIT_S));
         in = new DataInputStream(socket.getInputStream());
     }
 
@@ -42,7 +42,7 @@ final class RawClient implements AutoCloseable {
         return FrameCodec.decode(Unpooled.wrappedBuffer(frame), frame.length);
     }
 
-    /** Waits for the server to close the connection; what it sends before is thrown away. */
+    /** Waits for the server to close the connection, and discards any data received before that. */
     boolean isClosedByServer() {
         try {
             byte[] rest = new byte[8192];

@@ -48,21 +48,21 @@ class RemotingTest {
         leaks.assertNone();
     }
 
-    private static Ends ends(RequestHandler onServer) {
-        return new Ends(onServer, Ends.NOTHING, new RemotingOptions());
+    private static LoopbackPair pair(RequestHandler onServer) {
+        return new LoopbackPair(onServer, LoopbackPair.NO_HANDLERS, new RemotingOptions());
     }
 
     private static RemotingCommand call(RemotingChannel channel, RemotingCommand request) {
-        return Ends.get(channel.call(request, Ends.CALL_MS));
+        return LoopbackPair.get(channel.call(request, LoopbackPair.CALL_MS));
     }
 
     @ParameterizedTest
     @EnumSource
-    void answersInTheSerialisationOfTheRequest(Serialization serialization) {
-        try (Ends ends = ends(Ends::echo)) {
+    void respondsInSerialisationOfRequest(Serialization serialization) {
+        try (LoopbackPair pair = pair(LoopbackPair::echo)) {
             RemotingCommand request =
                     RemotingCommand.request(310, serialization).add("a", "x").withBody(BODY);
-            RemotingCommand response = call(ends.connect(), request);
+            RemotingCommand response = call(pair.connect(), request);
             assertEquals(serialization, response.serialization());
             assertEquals(RemotingCommand.VERSION, response.version());
             assertEquals("x", response.requiredText("a"));
@@ -73,20 +73,20 @@ class RemotingTest {
 
     @Test
     void resetsOnlyTheConnectionsToOneAddressAndOtherwiseClosesGracefully() throws IOException {
-        try (Ends ends = ends(Ends::echo);
-                RawClient first = new RawClient(ends.server.address())) {
-            Ends.await("accepted", () -> ends.server.connectionCount() == 1);
-            ends.server.resetConnectionsTo(InetAddress.getByName("127.0.0.2"));
+        try (LoopbackPair pair = pair(LoopbackPair::echo);
+                RawClient first = new RawClient(pair.server.address())) {
+            LoopbackPair.await("accepted", () -> pair.server.connectionCount() == 1);
+            pair.server.resetConnectionsTo(InetAddress.getByName("127.0.0.2"));
             first.send(RawClient.frame(RemotingCommand.request(310, Serialization.JSON)));
             first.receive().release();
 
-            ends.server.resetConnectionsTo(ends.server.address().getAddress());
+            pair.server.resetConnectionsTo(pair.server.address().getAddress());
             assertThrows(SocketException.class, first::receive);
 
-            try (RawClient second = new RawClient(ends.server.address())) {
+            try (RawClient second = new RawClient(pair.server.address())) {
                 second.send(RawClient.frame(RemotingCommand.request(310, Serialization.JSON)));
                 second.receive().release();
-                ends.server.sendAway();
+                pair.server.sendAway();
                 assertThrows(EOFException.class, second::receive);
             }
         }
@@ -95,12 +95,12 @@ class RemotingTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 4095, 4096, 4097, 65_536, 1_000_000, 15_000_000})
     void carriesBodiesOfEverySize(int length) {
-        try (Ends ends = ends(Ends::echo)) {
+        try (LoopbackPair pair = pair(LoopbackPair::echo)) {
             byte[] body = new byte[length];
             for (int i = 0; i < length; i++) {
                 body[i] = (byte) (i * 31);
             }
-            RemotingChannel channel = ends.connect();
+            RemotingChannel channel = pair.connect();
             for (int round = 0; round < 3; round++) {
                 RemotingCommand response =
                         call(channel, RemotingCommand.request(1).withBody(body.clone()));
@@ -111,28 +111,28 @@ class RemotingTest {
     }
 
     @Test
-    void answersManyRequestsInFlightInAnyOrder() {
-        List<Runnable> answers = Collections.synchronizedList(new ArrayList<>());
+    void matchesOutOfOrderResponses() {
+        List<Runnable> responders = Collections.synchronizedList(new ArrayList<>());
         int count = 2_000;
         RequestHandler lastFirst =
                 (channel, request) -> {
                     RemotingCommand response = request.response(0);
                     response.add("n", request.requiredInt("n"));
-                    answers.add(() -> channel.respond(response));
+                    responders.add(() -> channel.respond(response));
                 };
-        try (Ends ends = ends(lastFirst)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(lastFirst)) {
+            RemotingChannel channel = pair.connect();
             List<CompletableFuture<RemotingCommand>> calls = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 RemotingCommand request = RemotingCommand.request(1).add("n", i);
-                calls.add(channel.call(request, Ends.CALL_MS));
+                calls.add(channel.call(request, LoopbackPair.CALL_MS));
             }
-            Ends.await("all requests", () -> answers.size() == count);
-            Collections.reverse(answers);
-            answers.subList(0, count / 2).forEach(Runnable::run);
-            IoThreads.together(() -> answers.subList(count / 2, count).forEach(Runnable::run));
+            LoopbackPair.await("all requests", () -> responders.size() == count);
+            Collections.reverse(responders);
+            responders.subList(0, count / 2).forEach(Runnable::run);
+            IoThreads.together(() -> responders.subList(count / 2, count).forEach(Runnable::run));
             for (int i = 0; i < count; i++) {
-                assertEquals(i, Ends.get(calls.get(i)).requiredInt("n"));
+                assertEquals(i, LoopbackPair.get(calls.get(i)).requiredInt("n"));
             }
         }
     }
@@ -147,8 +147,8 @@ class RemotingTest {
                                     store.retainedSlice(9_000, 4), store.slice(0, 9_000));
                     channel.respond(request.response(0).withBody(body));
                 };
-        try (Ends ends = ends(slices)) {
-            RemotingCommand response = call(ends.connect(), RemotingCommand.request(11));
+        try (LoopbackPair pair = pair(slices)) {
+            RemotingCommand response = call(pair.connect(), RemotingCommand.request(11));
             assertEquals(9_004, response.bodyLength());
             assertEquals('b', response.body().getByte(response.body().readerIndex()));
             response.release();
@@ -157,8 +157,8 @@ class RemotingTest {
 
     @Test
     void refusesUnknownCodes() {
-        try (Ends ends = ends(new RequestRouter().on(1, Ends::echo))) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(new RequestRouter().on(1, LoopbackPair::echo))) {
+            RemotingChannel channel = pair.connect();
             RemotingCommand response = call(channel, RemotingCommand.request(9999).withBody(BODY));
             assertEquals(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, response.code());
             assertEquals(" request type 9999 not supported", response.remark());
@@ -167,7 +167,7 @@ class RemotingTest {
     }
 
     @Test
-    void answersAHandlersFailureAndGoesOn() {
+    void reportsHandlerFailureAndContinues() {
         RequestHandler failing =
                 (channel, request) -> {
                     switch (request.code()) {
@@ -175,12 +175,12 @@ class RemotingTest {
                         case 2 -> throw new IllegalStateException("x".repeat(1000));
                         case 3 -> throw new StackOverflowError();
                         case 4 -> throw new IOException("disk");
-                        default -> Ends.echo(channel, request);
+                        default -> LoopbackPair.echo(channel, request);
                     }
                 };
-        try (Ends ends = ends(failing)) {
-            RemotingChannel other = ends.connect();
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(failing)) {
+            RemotingChannel other = pair.connect();
+            RemotingChannel channel = pair.connect();
             RemotingCommand missing = call(channel, RemotingCommand.request(1).withBody(BODY));
             assertEquals(ResponseCode.INVALID_PARAMETER, missing.code());
             assertEquals("field 'offset' is missing", missing.remark());
@@ -195,25 +195,26 @@ class RemotingTest {
     }
 
     @Test
-    void answersNoOneWayRequest() {
+    void doesNotRespondToOneWayRequest() {
         LinkedBlockingQueue<Integer> served = new LinkedBlockingQueue<>();
         RequestHandler handler =
                 (channel, request) -> {
                     served.add(request.opaque());
-                    Ends.echo(channel, request);
+                    LoopbackPair.echo(channel, request);
                 };
-        try (Ends ends = ends(handler)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(handler)) {
+            RemotingChannel channel = pair.connect();
             channel.sendOneWay(RemotingCommand.request(15).withBody(BODY));
             channel.sendOneWay(RemotingCommand.request(15).withBody(new byte[9999]));
-            // Its answer comes first and is the only one.
+            // Only this two-way request gets a response, and it shows that the one-way requests
+            // were served.
             assertEquals(0, call(channel, RemotingCommand.request(1)).code());
             assertEquals(3, served.size());
         }
     }
 
     @Test
-    void failsACallWithoutAnAnswerInTime() {
+    void timesOutCallWithoutResponse() {
         LinkedBlockingQueue<RemotingCommand> held = new LinkedBlockingQueue<>();
         RequestHandler late =
                 (channel, request) -> {
@@ -221,60 +222,64 @@ class RemotingTest {
                         held.add(request.response(0).withBody(request.body().retain()));
                     } else {
                         channel.respond(held.remove());
-                        Ends.echo(channel, request);
+                        LoopbackPair.echo(channel, request);
                     }
                 };
-        try (Ends ends = ends(late)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(late)) {
+            RemotingChannel channel = pair.connect();
             RemotingCommand request = RemotingCommand.request(1).withBody(BODY);
             assertReason(CallException.Reason.TIMEOUT, channel.call(request, 50));
-            // The late answer finds nobody and harms nobody.
+            // The late response matches no call and is discarded.
             assertEquals(0, call(channel, RemotingCommand.request(2)).code());
         }
     }
 
     private static void assertReason(
             CallException.Reason reason, CompletableFuture<RemotingCommand> call) {
-        assertEquals(reason, assertThrows(CallException.class, () -> Ends.get(call)).reason());
+        assertEquals(
+                reason, assertThrows(CallException.class, () -> LoopbackPair.get(call)).reason());
     }
 
     @Test
     void failsCallsWhenTheConnectionIsLost() {
-        try (Ends ends = ends((channel, request) -> channel.close())) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair((channel, request) -> channel.close())) {
+            RemotingChannel channel = pair.connect();
             AtomicInteger closed = new AtomicInteger();
             channel.onClose(closed::incrementAndGet);
             RemotingCommand request = RemotingCommand.request(1).withBody(BODY);
-            assertReason(CallException.Reason.CLOSED, channel.call(request, Ends.CALL_MS));
-            Ends.await("closed", () -> closed.get() == 1);
+            assertReason(CallException.Reason.CLOSED, channel.call(request, LoopbackPair.CALL_MS));
+            LoopbackPair.await("closed", () -> closed.get() == 1);
             assertFalse(channel.isOpen());
             channel.onClose(closed::incrementAndGet);
-            Ends.await("closed again", () -> closed.get() == 2);
+            LoopbackPair.await("closed again", () -> closed.get() == 2);
             assertReason(
                     CallException.Reason.CLOSED,
-                    channel.call(RemotingCommand.request(1).withBody(BODY), Ends.CALL_MS));
+                    channel.call(RemotingCommand.request(1).withBody(BODY), LoopbackPair.CALL_MS));
             channel.respond(RemotingCommand.request(1).response(0).withBody(BODY));
-            Ends.await("server", () -> ends.server.connectionCount() == 0);
+            LoopbackPair.await("server", () -> pair.server.connectionCount() == 0);
         }
     }
 
     @Test
-    void boundsCallsInFlight() {
-        RequestHandler silent = (channel, request) -> {};
+    void limitsCallsInFlight() {
+        RequestHandler unresponsive = (channel, request) -> {};
         RemotingOptions two = new RemotingOptions().callsMax(2);
-        try (Ends ends = new Ends(silent, Ends.NOTHING, new RemotingOptions(), two)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair =
+                new LoopbackPair(
+                        unresponsive, LoopbackPair.NO_HANDLERS, new RemotingOptions(), two)) {
+            RemotingChannel channel = pair.connect();
             CompletableFuture<RemotingCommand> first =
-                    channel.call(RemotingCommand.request(1), Ends.CALL_MS);
-            // One that is over has given its place back.
+                    channel.call(RemotingCommand.request(1), LoopbackPair.CALL_MS);
+            // A call that has timed out releases its slot.
             for (int i = 0; i < 3; i++) {
                 RemotingCommand brief = RemotingCommand.request(1).withBody(BODY);
                 assertReason(CallException.Reason.TIMEOUT, channel.call(brief, 50));
             }
             CompletableFuture<RemotingCommand> second =
-                    channel.call(RemotingCommand.request(1).withBody(BODY), Ends.CALL_MS);
+                    channel.call(RemotingCommand.request(1).withBody(BODY), LoopbackPair.CALL_MS);
             RemotingCommand third = RemotingCommand.request(1).withBody(BODY);
-            assertReason(CallException.Reason.OVERLOADED, channel.call(third, Ends.CALL_MS));
+            assertReason(
+                    CallException.Reason.OVERLOADED, channel.call(third, LoopbackPair.CALL_MS));
             assertFalse(first.isDone());
             assertFalse(second.isDone());
         }
@@ -284,14 +289,17 @@ class RemotingTest {
     void callsItsClientsOverTheSameConnection() {
         RequestHandler server =
                 (channel, request) ->
-                        channel.call(RemotingCommand.request(326).withBody(BODY), Ends.CALL_MS)
+                        channel.call(
+                                        RemotingCommand.request(326).withBody(BODY),
+                                        LoopbackPair.CALL_MS)
                                 .thenAccept(
-                                        answer ->
+                                        reply ->
                                                 channel.respond(
-                                                        request.response(answer.code())
-                                                                .withBody(answer.body())));
-        try (Ends ends = new Ends(server, Ends::echo, new RemotingOptions())) {
-            RemotingCommand response = call(ends.connect(), RemotingCommand.request(1));
+                                                        request.response(reply.code())
+                                                                .withBody(reply.body())));
+        try (LoopbackPair pair =
+                new LoopbackPair(server, LoopbackPair::echo, new RemotingOptions())) {
+            RemotingCommand response = call(pair.connect(), RemotingCommand.request(1));
             assertEquals(0, response.code());
             assertArrayEquals(BODY, response.bodyBytes());
             response.release();
@@ -300,25 +308,25 @@ class RemotingTest {
 
     @Test
     void notifiesItsClientsOneWay() {
-        LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        LinkedBlockingQueue<String> received = new LinkedBlockingQueue<>();
         RequestHandler server =
                 (channel, request) -> {
                     channel.sendOneWay(
                             RemotingCommand.request(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED)
                                     .add("consumerGroup", "g"));
-                    Ends.echo(channel, request);
+                    LoopbackPair.echo(channel, request);
                 };
         RequestHandler client =
                 (channel, request) ->
-                        heard.add(request.isOneWay() + request.requiredText("consumerGroup"));
-        try (Ends ends = new Ends(server, client, new RemotingOptions())) {
-            call(ends.connect(), RemotingCommand.request(1));
-            assertEquals("trueg", heard.poll());
+                        received.add(request.isOneWay() + request.requiredText("consumerGroup"));
+        try (LoopbackPair pair = new LoopbackPair(server, client, new RemotingOptions())) {
+            call(pair.connect(), RemotingCommand.request(1));
+            assertEquals("trueg", received.poll());
         }
     }
 
     @Test
-    void keepsWhatIsAttachedUntilTheConnectionCloses() {
+    void keepsAttributesPerConnection() {
         RequestHandler counting =
                 (channel, request) -> {
                     Integer seen = channel.attribute(Integer.class);
@@ -326,12 +334,12 @@ class RemotingTest {
                     channel.attach(Integer.class, count);
                     channel.respond(request.response(0).add("count", count));
                 };
-        try (Ends ends = ends(counting)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(counting)) {
+            RemotingChannel channel = pair.connect();
             assertEquals(1, call(channel, RemotingCommand.request(1)).requiredInt("count"));
             assertEquals(2, call(channel, RemotingCommand.request(1)).requiredInt("count"));
             assertNull(channel.attribute(Integer.class));
-            RemotingChannel other = ends.connect();
+            RemotingChannel other = pair.connect();
             assertEquals(1, call(other, RemotingCommand.request(1)).requiredInt("count"));
         }
     }
@@ -343,92 +351,95 @@ class RemotingTest {
                 (channel, request) -> {
                     channel.pauseReading();
                     served.add(channel);
-                    Ends.echo(channel, request);
+                    LoopbackPair.echo(channel, request);
                 };
-        try (Ends ends = ends(pausing)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(pausing)) {
+            RemotingChannel channel = pair.connect();
             call(channel, RemotingCommand.request(1));
             RemotingChannel paused = served.take();
             CompletableFuture<RemotingCommand> held =
-                    channel.call(RemotingCommand.request(1), Ends.CALL_MS);
+                    channel.call(RemotingCommand.request(1), LoopbackPair.CALL_MS);
             // Another connection is served meanwhile.
-            call(ends.connect(), RemotingCommand.request(1));
+            call(pair.connect(), RemotingCommand.request(1));
             served.take();
             assertNull(served.poll(200, TimeUnit.MILLISECONDS));
             assertFalse(held.isDone());
             paused.resumeReading();
-            assertEquals(0, Ends.get(held).code());
+            assertEquals(0, LoopbackPair.get(held).code());
         }
     }
 
     @Test
-    void saysThatAResponseIsTooLong() {
+    void reportsOversizedResponse() {
         RequestHandler tooMuch =
                 (channel, request) ->
                         channel.respond(
                                 request.response(0)
                                         .withBody(new byte[RemotingCommand.FRAME_BYTES_MAX]));
-        try (Ends ends = ends(tooMuch)) {
-            RemotingCommand response = call(ends.connect(), RemotingCommand.request(11));
+        try (LoopbackPair pair = pair(tooMuch)) {
+            RemotingCommand response = call(pair.connect(), RemotingCommand.request(11));
             assertEquals(ResponseCode.SYSTEM_ERROR, response.code());
             assertEquals("the response is too long", response.remark());
         }
     }
 
     @Test
-    void failsToConnectWhereNobodyListens() throws IOException {
-        try (Ends ends = ends(Ends::echo);
+    void failsToConnectWithoutListener() throws IOException {
+        try (LoopbackPair pair = pair(LoopbackPair::echo);
                 Socket mute = new Socket()) {
-            // Its port is taken, so that no stranger can come to listen there.
+            // Bind the port without listening, so that no other process can listen on it.
             mute.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            InetSocketAddress there = (InetSocketAddress) mute.getLocalSocketAddress();
+            InetSocketAddress address = (InetSocketAddress) mute.getLocalSocketAddress();
             CallException e =
                     assertThrows(
                             CallException.class,
-                            () -> Ends.get(ends.client.connect(there, Ends.CALL_MS)));
+                            () ->
+                                    LoopbackPair.get(
+                                            pair.client.connect(address, LoopbackPair.CALL_MS)));
             assertEquals(CallException.Reason.NOT_CONNECTED, e.reason());
         }
     }
 
     @Test
     void refusesAPortThatIsTaken() {
-        try (Ends ends = ends(Ends::echo)) {
+        try (LoopbackPair pair = pair(LoopbackPair::echo)) {
             assertThrows(
                     IOException.class,
                     () ->
                             RemotingServer.start(
-                                    ends.server.address(),
-                                    ends.threads,
-                                    Ends::echo,
+                                    pair.server.address(),
+                                    pair.threads,
+                                    LoopbackPair::echo,
                                     new RemotingOptions()));
         }
     }
 
     @Test
-    void boundsItsConnections() {
+    void limitsConnections() {
         RemotingOptions one = new RemotingOptions().connectionsMax(1);
-        try (Ends ends = new Ends(Ends::echo, Ends.NOTHING, one)) {
-            RemotingChannel first = ends.connect();
+        try (LoopbackPair pair =
+                new LoopbackPair(LoopbackPair::echo, LoopbackPair.NO_HANDLERS, one)) {
+            RemotingChannel first = pair.connect();
             call(first, RemotingCommand.request(1));
-            RemotingChannel second = ends.connect();
-            Ends.await("second is closed", () -> !second.isOpen());
+            RemotingChannel second = pair.connect();
+            LoopbackPair.await("second is closed", () -> !second.isOpen());
             assertEquals(0, call(first, RemotingCommand.request(1)).code());
         }
     }
 
     @Test
-    void writesWhatWasAnsweredBeforeItCloses() {
-        RequestHandler lastWords =
+    void flushesResponsesBeforeClosing() {
+        RequestHandler respondAndClose =
                 (channel, request) -> {
                     channel.respond(request.response(0).withBody(new byte[3_000_000]));
                     channel.close();
                 };
-        try (Ends ends = ends(lastWords)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(respondAndClose)) {
+            RemotingChannel channel = pair.connect();
             RemotingCommand response = call(channel, RemotingCommand.request(1));
             assertEquals(3_000_000, response.bodyLength());
             response.release();
-            Ends.await("closed", () -> !channel.isOpen());
+            LoopbackPair.await("closed", () -> !channel.isOpen());
         }
     }
 

@@ -42,9 +42,9 @@ class TlsTest {
     private final LogLines log = new LogLines();
 
     @BeforeAll
-    static void makeCertificate(@TempDir Path folder)
+    static void createCertificate(@TempDir Path directory)
             throws IOException, InterruptedException, GeneralSecurityException {
-        Path store = folder.resolve("key.p12");
+        Path store = directory.resolve("key.p12");
         Process keytool =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin/keytool").toString(),
@@ -72,29 +72,32 @@ class TlsTest {
         KeyManagerFactory factory =
                 KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(keys, PASSWORD.toCharArray());
-        serverTls = new Patient(SslContextBuilder.forServer(factory).build());
+        serverTls = new LongHandshakeContext(SslContextBuilder.forServer(factory).build());
         clientTls =
-                new Patient(
+                new LongHandshakeContext(
                         SslContextBuilder.forClient()
                                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
                                 .endpointIdentificationAlgorithm("")
                                 .build());
     }
 
-    /** Waits for a handshake as long as the tests do, not 10 s: the first one loads much. */
-    private static final class Patient extends DelegatingSslContext {
-        Patient(SslContext context) {
+    /**
+     * Raises the handshake timeout from 10 s to the tests' timeout, because the first handshake
+     * loads many classes.
+     */
+    private static final class LongHandshakeContext extends DelegatingSslContext {
+        LongHandshakeContext(SslContext context) {
             super(context);
         }
 
         @Override
         protected void initEngine(SSLEngine engine) {
-            // As it is.
+            // The engine needs no changes.
         }
 
         @Override
         protected void initHandler(SslHandler handler) {
-            handler.setHandshakeTimeout(Ends.WAIT_S, TimeUnit.SECONDS);
+            handler.setHandshakeTimeout(LoopbackPair.WAIT_S, TimeUnit.SECONDS);
         }
     }
 
@@ -104,20 +107,24 @@ class TlsTest {
         leaks.assertNone();
     }
 
-    private static Ends ends(TlsMode mode, boolean clientUsesTls) {
+    private static LoopbackPair pair(TlsMode mode, boolean clientUsesTls) {
         RemotingOptions client = new RemotingOptions();
         if (clientUsesTls) {
             client.tls(TlsMode.ENFORCING, clientTls);
         }
-        return new Ends(
-                Ends::echo, Ends.NOTHING, new RemotingOptions().tls(mode, serverTls), client);
+        return new LoopbackPair(
+                LoopbackPair::echo,
+                LoopbackPair.NO_HANDLERS,
+                new RemotingOptions().tls(mode, serverTls),
+                client);
     }
 
-    private static void assertServed(Ends ends) {
-        RemotingChannel channel = ends.connect();
+    private static void assertServed(LoopbackPair pair) {
+        RemotingChannel channel = pair.connect();
         for (int length : new int[] {0, 100, 5_000, 3_000_000}) {
             RemotingCommand request = RemotingCommand.request(1).withBody(new byte[length]);
-            RemotingCommand response = Ends.get(channel.call(request, Ends.CALL_MS));
+            RemotingCommand response =
+                    LoopbackPair.get(channel.call(request, LoopbackPair.CALL_MS));
             assertEquals(length, response.bodyLength());
             response.release();
         }
@@ -128,8 +135,8 @@ class TlsTest {
             value = TlsMode.class,
             names = {"PERMISSIVE", "ENFORCING"})
     void servesTlsOnTheSamePort(TlsMode mode) {
-        try (Ends ends = ends(mode, true)) {
-            assertServed(ends);
+        try (LoopbackPair pair = pair(mode, true)) {
+            assertServed(pair);
         }
     }
 
@@ -138,19 +145,23 @@ class TlsTest {
             value = TlsMode.class,
             names = {"PERMISSIVE", "DISABLED"})
     void servesPlainUnlessTlsIsEnforced(TlsMode mode) {
-        try (Ends ends = ends(mode, false)) {
-            assertServed(ends);
+        try (LoopbackPair pair = pair(mode, false)) {
+            assertServed(pair);
         }
     }
 
     @Test
     void closesPlainConnectionsWhenTlsIsEnforced() {
-        try (Ends ends = ends(TlsMode.ENFORCING, false)) {
-            RemotingChannel channel = ends.connect();
+        try (LoopbackPair pair = pair(TlsMode.ENFORCING, false)) {
+            RemotingChannel channel = pair.connect();
             CallException e =
                     assertThrows(
                             CallException.class,
-                            () -> Ends.get(channel.call(RemotingCommand.request(1), Ends.CALL_MS)));
+                            () ->
+                                    LoopbackPair.get(
+                                            channel.call(
+                                                    RemotingCommand.request(1),
+                                                    LoopbackPair.CALL_MS)));
             assertEquals(CallException.Reason.CLOSED, e.reason());
             assertEquals(1, log.lines().size());
             assertTrue(
@@ -164,27 +175,28 @@ class TlsTest {
             names = {"PERMISSIVE", "DISABLED"})
     void closesTlsConnectionsWithoutAContext(TlsMode mode) throws IOException {
         RemotingOptions options = new RemotingOptions().tls(mode, null);
-        try (Ends ends = new Ends(Ends::echo, Ends.NOTHING, options);
-                RawClient client = new RawClient(ends.server.address())) {
+        try (LoopbackPair pair =
+                        new LoopbackPair(LoopbackPair::echo, LoopbackPair.NO_HANDLERS, options);
+                RawClient client = new RawClient(pair.server.address())) {
             client.send(CLIENT_HELLO);
             assertTrue(client.isClosedByServer());
             assertEquals(1, log.lines().size());
             assertTrue(
                     log.lines().get(0).endsWith("it requests TLS, which is disabled on this port"));
-            assertServed(ends);
+            assertServed(pair);
         }
     }
 
     @Test
     void closesAConnectionWhoseHandshakeIsGarbage() throws IOException {
-        try (Ends ends = ends(TlsMode.PERMISSIVE, true);
-                RawClient client = new RawClient(ends.server.address())) {
+        try (LoopbackPair pair = pair(TlsMode.PERMISSIVE, true);
+                RawClient client = new RawClient(pair.server.address())) {
             byte[] garbage = new byte[2_000];
             garbage[0] = 0x16;
             client.send(garbage);
             assertTrue(client.isClosedByServer());
-            Ends.await("one line", () -> log.lines().size() == 1);
-            assertServed(ends);
+            LoopbackPair.await("one line", () -> log.lines().size() == 1);
+            assertServed(pair);
             assertEquals(1, log.lines().size(), log.lines().toString());
         }
     }

@@ -7,7 +7,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** When messages are deleted. */
+/** The settings that control message retention. */
 final class RetentionSettings {
 
     private static final Setting HOURS =

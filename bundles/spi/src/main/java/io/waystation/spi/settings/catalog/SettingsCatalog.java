@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** All node and broker-group settings of the appliance. Immutable. */
 public final class SettingsCatalog {
 
-    /** In the order of the settings file and the reference. */
+    /** The sections, in the order of the settings file and the reference. */
     public static final List<Section> SECTIONS =
             List.of(
                     new Section("Node", NodeSettings.ALL),
@@ -34,7 +34,7 @@ public final class SettingsCatalog {
     /** The settings of one feature. */
     public record Section(String title, List<Setting> settings) {
 
-        /** Returns those that have the given scope. */
+        /** Returns this section's settings that have the given scope. */
         public List<Setting> of(Scope scope) {
             return settings.stream().filter(setting -> setting.scope() == scope).toList();
         }

@@ -14,23 +14,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A server and a client with their own threads, on the loopback interface. */
-final class Ends implements AutoCloseable {
+final class LoopbackPair implements AutoCloseable {
 
     static final int CALL_MS = 170_000;
     static final long WAIT_S = 180;
 
-    /** Serves nothing. */
-    static final RequestHandler NOTHING = new RequestRouter();
+    /** A handler that supports no request code. */
+    static final RequestHandler NO_HANDLERS = new RequestRouter();
 
     final IoThreads threads = new IoThreads("wire-test", 2);
     final RemotingServer server;
     final RemotingClient client;
 
-    Ends(RequestHandler onServer, RequestHandler onClient, RemotingOptions serverOptions) {
+    LoopbackPair(RequestHandler onServer, RequestHandler onClient, RemotingOptions serverOptions) {
         this(onServer, onClient, serverOptions, new RemotingOptions());
     }
 
-    Ends(
+    LoopbackPair(
             RequestHandler onServer,
             RequestHandler onClient,
             RemotingOptions serverOptions,
@@ -48,7 +48,7 @@ final class Ends implements AutoCloseable {
         client = new RemotingClient(threads, onClient, clientOptions);
     }
 
-    /** A server that answers every request with its own body and fields. */
+    /** Responds to a request with its own body and fields. */
     static void echo(RemotingChannel channel, RemotingCommand request) {
         RemotingCommand response = request.response(0);
         request.forEachField(response::add);
@@ -72,11 +72,11 @@ final class Ends implements AutoCloseable {
         }
     }
 
-    static void await(String what, BooleanSupplier condition) {
+    static void await(String description, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("not in time: " + what);
+                throw new AssertionError("not in time: " + description);
             }
             LockSupport.parkNanos(1_000_000);
         }

@@ -12,19 +12,19 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
 /**
- * How threads wait for sockets: by Netty's native epoll, which a node has and which takes fewer
- * system calls for a message, or by the selector of the JDK.
+ * The Netty transport: native epoll, which nodes ship with and which needs fewer system calls per
+ * message, or the JDK's NIO selector.
  */
-final class SocketKind {
+final class NettyTransport {
 
-    /** The best that this process can do. */
-    static final SocketKind BEST = best();
+    /** The epoll transport if it is available, otherwise NIO. */
+    static final NettyTransport BEST = best();
 
     private final IoHandlerFactory handler;
     private final Class<? extends ServerSocketChannel> server;
     private final Class<? extends SocketChannel> client;
 
-    private SocketKind(
+    private NettyTransport(
             IoHandlerFactory handler,
             Class<? extends ServerSocketChannel> server,
             Class<? extends SocketChannel> client) {
@@ -33,18 +33,18 @@ final class SocketKind {
         this.client = client;
     }
 
-    private static SocketKind best() {
+    private static NettyTransport best() {
         try {
             if (Epoll.isAvailable()) {
-                return new SocketKind(
+                return new NettyTransport(
                         EpollIoHandler.newFactory(),
                         EpollServerSocketChannel.class,
                         EpollSocketChannel.class);
             }
         } catch (LinkageError e) {
-            // An application whose Netty comes without it.
+            // The application's class path has no epoll transport, so fall back to NIO.
         }
-        return new SocketKind(
+        return new NettyTransport(
                 NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
     }
 

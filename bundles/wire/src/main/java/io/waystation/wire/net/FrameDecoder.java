@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 
 /**
- * Cuts a connection's bytes into frames. Only the part of a frame that a read left over is copied;
- * memory grows with what has arrived, not with what a length promises. One thread.
+ * Splits a connection's byte stream into frames. Only a frame that spans reads is copied, and its
+ * buffer grows with the bytes received rather than the declared length. Not thread-safe.
  */
-final class FrameCutter {
+final class FrameDecoder {
 
     private static final int LENGTH_BYTES = 4;
     private static final int FIRST_BYTES = 16 * 1024;
@@ -28,15 +28,15 @@ final class FrameCutter {
     private int length;
     private @Nullable ByteBuf partial;
 
-    FrameCutter(int frameBytesMax, Consumer<RemotingCommand> sink) {
+    FrameDecoder(int frameBytesMax, Consumer<RemotingCommand> sink) {
         this.frameBytesMax = frameBytesMax;
         this.sink = sink;
     }
 
     /**
-     * Takes all of {@code in}, which stays the caller's.
+     * Consumes all readable bytes of {@code in}, which the caller must still release.
      *
-     * @throws FrameException if the bytes are no frames: the connection is beyond repair
+     * @throws FrameException if a frame is malformed; the connection must then be closed
      */
     void read(ByteBufAllocator allocator, ByteBuf in) {
         while (in.isReadable()) {
@@ -102,7 +102,7 @@ final class FrameCutter {
         return partial == null ? 0 : partial.capacity();
     }
 
-    /** Gives up what was left over. */
+    /** Releases the buffer of an incomplete frame. */
     void release() {
         ByteBuf buffer = partial;
         partial = null;
