@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Tests that trimmed data is deleted from the disk a segment at a time, and stays deleted after a
@@ -79,6 +80,10 @@ final class RetentionTest {
             Segment[] segments = store.sources().segments().all();
             long second = segments[1].basePosition();
             long third = segments[2].basePosition();
+            assertEquals(
+                    Stream.of(segments).mapToLong(Segment::bytesOnDisk).sum(),
+                    store.sources().segments().bytesOnDisk(),
+                    "the total includes what sealing has added");
             MessageFinder finder = store.finder();
             assertEquals(0, finder.bytesBefore(second - 1));
             assertEquals(segments[0].bytesOnDisk(), finder.bytesBefore(second));

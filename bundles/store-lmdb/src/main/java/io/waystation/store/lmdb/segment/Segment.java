@@ -56,6 +56,7 @@ public final class Segment {
     private volatile boolean isSealed;
     private boolean isClosed;
     private volatile boolean isUnsealable;
+    private volatile long recordedBytes;
 
     Segment(Path segments, SegmentRow row, long mapBytes, StoreHealth health) {
         this.directory = segments.resolve(name(row.basePosition()));
@@ -118,6 +119,15 @@ public final class Segment {
         } catch (IOException absent) {
             return 0;
         }
+    }
+
+    /** Caches the file's size. It must be called once no more frames are written to the segment. */
+    void recordSize() {
+        recordedBytes = bytesOnDisk();
+    }
+
+    long recordedBytes() {
+        return recordedBytes;
     }
 
     /** Returns a view of the segment's current content, or null if the segment has been dropped. */
@@ -198,6 +208,7 @@ public final class Segment {
             // disk since they were written.
             runToCompletion(guard.scrub());
             mergeKeys();
+            recordSize();
             markSealed();
         } catch (StoreDamagedException damaged) {
             isUnsealable = true;

@@ -59,7 +59,6 @@ public final class Segments {
     private volatile StoredEnd end;
     private @Nullable Segment active;
     private @Nullable SegmentMeta activeMeta;
-    private long sealedBytes;
 
     /**
      * Opens the segments in a directory.
@@ -100,7 +99,7 @@ public final class Segments {
             openLast(found.getLast());
         }
         for (Segment segment : all) {
-            sealedBytes += segment == active ? 0 : segment.bytesOnDisk();
+            segment.recordSize();
             if (segment.bytesOnDisk() == 0) {
                 segment.isolateMissing();
             } else if (segment != found.getLast() && !segment.isSealed()) {
@@ -323,7 +322,7 @@ public final class Segments {
 
     private void roll() {
         if (active != null) {
-            sealedBytes += active.bytesOnDisk();
+            active.recordSize();
         }
         active = null;
         activeMeta = null;
@@ -385,7 +384,6 @@ public final class Segments {
         if (first > 0) {
             all = Arrays.copyOfRange(before, first, before.length);
             for (int i = 0; i < first; i++) {
-                sealedBytes -= before[i].bytesOnDisk();
                 dropped.accept(before[i]);
             }
         }
@@ -415,7 +413,6 @@ public final class Segments {
         all = new Segment[0];
         active = null;
         activeMeta = null;
-        sealedBytes = 0;
         end = next;
         for (Segment segment : before) {
             delete(segment);
@@ -453,9 +450,14 @@ public final class Segments {
         return position;
     }
 
+    /** Returns the total size of the segments. Only the last one requires a system call. */
     public long bytesOnDisk() {
-        Segment writing = active;
-        return sealedBytes + (writing == null ? 0 : writing.bytesOnDisk());
+        Segment[] segments = all;
+        long bytes = 0;
+        for (int i = 0; i < segments.length - 1; i++) {
+            bytes += segments[i].recordedBytes();
+        }
+        return segments.length == 0 ? 0 : bytes + segments[segments.length - 1].bytesOnDisk();
     }
 
     public void close() {
