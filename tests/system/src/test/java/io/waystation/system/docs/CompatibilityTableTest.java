@@ -1,11 +1,11 @@
 package io.waystation.system.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import io.waystation.system.server.Locations;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,20 +25,44 @@ import java.util.regex.Pattern;
 final class CompatibilityTableTest {
     private static final Set<String> STATES = Set.of("works", "partly", "not");
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
+    private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\([^)]*\\)");
     private static final int COLUMNS = 6;
     private static final int STATE = 3;
     private static final int SHOWN_BY = 4;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"docs/compatibility.md", "tests/features.md"})
-    void everyRowHasItsTest(String page) throws IOException {
+    @Test
+    void everyFeatureHasItsTest() throws IOException {
+        assertHaveTests(rows("tests/features.md"));
+    }
+
+    @Test
+    void everyCompatibilityClaimHasItsTest() throws IOException {
+        List<String> claims = rows("docs/compatibility.md");
+        List<String> evidence = rows("tests/compatibility.md");
+        assertIterableEquals(operations(claims), operations(evidence));
+
+        List<String> joined = new ArrayList<>();
+        for (int i = 0; i < claims.size(); i++) {
+            joined.add(claims.get(i) + evidence.get(i).split("\\|", 3)[2]);
+        }
+        assertHaveTests(joined);
+    }
+
+    private static List<String> rows(String page) throws IOException {
+        return Files.readAllLines(Locations.root().resolve(page)).stream()
+                .filter(row -> row.startsWith("| ") && !row.startsWith("| operation"))
+                .toList();
+    }
+
+    /** Returns the first column, with links reduced to their text. */
+    private static List<String> operations(List<String> rows) {
+        return rows.stream().map(row -> LINK.matcher(row.split("\\|", 3)[1]).replaceAll("$1")).toList();
+    }
+
+    private static void assertHaveTests(List<String> rows) throws IOException {
         Map<String, String> tests = tests();
         List<String> problems = new ArrayList<>();
-        for (String row : Files.readAllLines(Locations.root().resolve(page))) {
-            if (row.startsWith("| ") && !row.startsWith("| operation")) {
-                check(row, tests, problems);
-            }
-        }
+        rows.forEach(row -> check(row, tests, problems));
         assertEquals(List.of(), problems);
     }
 
