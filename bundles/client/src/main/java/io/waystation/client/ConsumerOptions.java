@@ -99,7 +99,8 @@ public final class ConsumerOptions {
 
     /**
      * Delivers each queue's messages in order, to one member at a time. A failed message is retried
-     * before the next. Default: unordered.
+     * before the next. With {@link #broadcasting()}, every member receives them in order, and a
+     * failed message is skipped. Default: unordered.
      */
     public ConsumerOptions ordered() {
         ordered = true;

@@ -66,7 +66,7 @@ final class GroupQueues {
         calls = new QueueCalls(core, !options.isBroadcasting());
         localOffsets = options.isBroadcasting() ? new LocalOffsets(options.offsetFile()) : null;
         Executor guarded = task -> executeOrDrop(threads, task);
-        if (options.isOrdered() && !options.isBroadcasting()) {
+        if (options.isOrdered()) {
             OrderedDeliverer ordered = new OrderedDeliverer(core, options, listener, guarded);
             deliverer = ordered;
             locks = new QueueLocks(core, options.group(), ordered::resume);
@@ -106,7 +106,7 @@ final class GroupQueues {
     }
 
     private boolean locking() {
-        return deliverer instanceof OrderedDeliverer;
+        return options.isOrdered() && !options.isBroadcasting();
     }
 
     // --- coordinator thread

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/** Delivers each queue's messages sequentially, while this member holds the queue's lock. */
+/** Delivers each queue's messages sequentially. A clustering member must hold the queue's lock. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OrderedDeliverer implements Deliverer {
 
@@ -120,7 +120,9 @@ final class OrderedDeliverer implements Deliverer {
         }
 
         private synchronized @Nullable Delivery first() {
-            return reader.isLeaving() || !reader.isLocked() ? null : pending.peek();
+            // A broadcasting member shares its queues with all others, so it takes no locks.
+            boolean mayConsume = options.isBroadcasting() || reader.isLocked();
+            return reader.isLeaving() || !mayConsume ? null : pending.peek();
         }
 
         private boolean tryConsume(Delivery delivery) {
@@ -129,6 +131,10 @@ final class OrderedDeliverer implements Deliverer {
                 return true;
             } catch (Throwable e) {
                 LOG.warn("the listener failed on {}", delivery.message, e);
+                if (options.isBroadcasting()) {
+                    // Broadcasting has no retries and no dead-letter topic.
+                    return true;
+                }
                 delivery.failures++;
                 suspend();
                 boolean last =

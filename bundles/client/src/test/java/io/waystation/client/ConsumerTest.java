@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.zip.Deflater;
 
 class ConsumerTest {
@@ -343,6 +344,26 @@ class ConsumerTest {
                             });
             FakeCluster.await("both", () -> first.get() == 20 && second.get() == 20);
             assertTrue(cluster.broker().offsets.isEmpty());
+            assertTrue(cluster.broker().sentBack.isEmpty());
+        }
+    }
+
+    @Test
+    void orderedBroadcastingKeepsTheOrderAndSkipsFailedMessages() {
+        try (FakeCluster cluster = new FakeCluster(1)) {
+            put(cluster, 2_000);
+            List<String> bodies = new CopyOnWriteArrayList<>();
+            cluster.client()
+                    .consumer(
+                            FakeCluster.consumer(GROUP).broadcasting().ordered(),
+                            message -> {
+                                bodies.add(message.text());
+                                if (message.text().equals("m7")) {
+                                    throw new IllegalStateException("planned failure");
+                                }
+                            });
+            FakeCluster.await("all messages", () -> bodies.size() >= 2_000);
+            assertEquals(IntStream.range(0, 2_000).mapToObj(i -> "m" + i).toList(), bodies);
             assertTrue(cluster.broker().sentBack.isEmpty());
         }
     }
