@@ -56,7 +56,9 @@ final class CompatibilityTableTest {
 
     /** Returns the first column, with links reduced to their text. */
     private static List<String> operations(List<String> rows) {
-        return rows.stream().map(row -> LINK.matcher(row.split("\\|", 3)[1]).replaceAll("$1")).toList();
+        return rows.stream()
+                .map(row -> LINK.matcher(row.split("\\|", 3)[1]).replaceAll("$1"))
+                .toList();
     }
 
     private static void assertHaveTests(List<String> rows) throws IOException {
