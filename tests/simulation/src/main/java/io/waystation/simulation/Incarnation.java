@@ -1,10 +1,17 @@
 package io.waystation.simulation;
 
+import io.waystation.broker.group.CommitListener;
 import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupEvents;
+import io.waystation.broker.group.GroupListeners;
 import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.PendingListener;
 import io.waystation.broker.group.PopExpired;
+import io.waystation.broker.group.PopListener;
+import io.waystation.broker.group.RetentionListener;
+import io.waystation.broker.group.RoleListener;
+import io.waystation.broker.group.StrategyListener;
+import io.waystation.broker.group.TopicListener;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
 import io.waystation.simulation.Violation.Rule;
@@ -23,7 +30,14 @@ import java.util.Collection;
 import java.util.List;
 
 /** One incarnation of a group's engine on a node, from its start to its crash or stop. */
-final class Incarnation implements GroupEvents {
+final class Incarnation
+        implements RoleListener,
+                StrategyListener,
+                CommitListener,
+                TopicListener,
+                PopListener,
+                PendingListener,
+                RetentionListener {
     static final GroupName GROUP = new GroupName("group-a");
     static final NodeId NODE = new NodeId("node-1");
     private static final ByteBuffer HOST =
@@ -116,7 +130,13 @@ final class Incarnation implements GroupEvents {
                         GroupSetup.Retention.FOREVER,
                         PENDING,
                         () -> DiskUsage.UNLIMITED);
-        this.engine = new GroupEngine(setup, store, environment, executor, this);
+        this.engine =
+                new GroupEngine(
+                        setup,
+                        store,
+                        environment,
+                        executor,
+                        new GroupListeners(this, this, this, this, this, this, this));
     }
 
     GroupEngine engine() {

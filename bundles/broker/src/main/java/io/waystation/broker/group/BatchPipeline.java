@@ -115,7 +115,7 @@ final class BatchPipeline {
             List<Completion> all = waitingCompletions;
             waitingCompletions = others;
             for (Completion completion : all) {
-                if (completion instanceof SendCommand send && !send.needsCommit()) {
+                if (!completion.needsCommit()) {
                     completion.committed();
                 } else {
                     others.add(completion);

@@ -15,4 +15,12 @@ public interface Completion {
 
     /** Called when the command was not executed or its outcome is unknown. */
     void refused(Refusal refusal);
+
+    /**
+     * Returns whether {@link #committed} must wait for the commit even under a strategy that
+     * acknowledges early. Only a send may return false.
+     */
+    default boolean needsCommit() {
+        return true;
+    }
 }

@@ -31,7 +31,7 @@ final class DueRunner {
     private final BatchPipeline pipeline;
     private final SerialExecutor executor;
     private final NodeClock clock;
-    private final GroupEvents events;
+    private final PendingListener listener;
     private final Action action;
     private final Runnable wake;
 
@@ -72,7 +72,7 @@ final class DueRunner {
         this.pipeline = parts.pipeline();
         this.executor = executor;
         this.clock = clock;
-        this.events = parts.events();
+        this.listener = parts.listener();
         this.action = action;
         this.wake = wake;
     }
@@ -152,7 +152,7 @@ final class DueRunner {
             // A WaystationException is about the group or its store, not about this message.
             if (!(e instanceof WaystationException)) {
                 window.remove(due);
-                events.onUnreadable(due.position());
+                listener.onUnreadable(due.position());
                 wake.run();
             }
             throw e;

@@ -155,4 +155,11 @@ final class EntryCodec {
         Check.that(version == VERSION, "%s of version %s", what, version);
         return in.get();
     }
+
+    /** Copies the remaining bytes of an entry body without moving its position. */
+    static byte[] bytes(ByteBuffer body) {
+        byte[] bytes = new byte[body.remaining()];
+        body.get(body.position(), bytes);
+        return bytes;
+    }
 }

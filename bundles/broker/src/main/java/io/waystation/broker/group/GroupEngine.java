@@ -33,7 +33,7 @@ public final class GroupEngine {
     private final GroupSetup setup;
     private final GroupStore store;
     private final SerialExecutor executor;
-    private final GroupEvents events;
+    private final GroupListeners listeners;
     private final GroupState state;
     private final StrategyEpochs epochs;
     private final SiteGate site;
@@ -53,6 +53,7 @@ public final class GroupEngine {
     private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final ResetLog resets;
+    private final Consumer<Runnable> responseRunner;
 
     /**
      * Creates an engine and loads its state from the store, which blocks.
@@ -64,11 +65,12 @@ public final class GroupEngine {
             GroupStore store,
             NodeEnvironment environment,
             SerialExecutor executor,
-            GroupEvents events) {
+            GroupListeners listeners) {
         this.setup = setup;
         this.store = store;
         this.executor = executor;
-        this.events = events;
+        this.listeners = listeners;
+        responseRunner = listeners.commits()::runResponses;
         NodeClock clock = environment.clock();
         PendingState pendingState = new PendingState(store);
         state = new GroupState(pendingState);
@@ -76,7 +78,8 @@ public final class GroupEngine {
         SiteGatedCallbacks callbacks =
                 new SiteGatedCallbacks(
                         new LifecycleCallbacks(),
-                        new SiteGatedCallbacks.Parts(state, this::isDiskFull, events, this::fail),
+                        new SiteGatedCallbacks.Parts(
+                                state, this::isDiskFull, listeners.role(), this::fail),
                         new SiteState(store),
                         environment,
                         executor);
@@ -84,7 +87,13 @@ public final class GroupEngine {
         epochs = new StrategyEpochs(store.log(), state, site.fence());
         lifecycle =
                 new ReplicaLifecycle(
-                        setup, store.log(), environment, executor, epochs, events, callbacks);
+                        setup,
+                        store.log(),
+                        environment,
+                        executor,
+                        epochs,
+                        listeners.strategies(),
+                        callbacks);
         view = new GroupView(state, store);
         overlay = new Overlay(state, store);
         disk = new DiskGuard(setup.disk(), store, lifecycle.alarms());
@@ -106,7 +115,12 @@ public final class GroupEngine {
         resets = new ResetLog(store, pipeline, offsets, environment, commands);
         topics =
                 new TopicWriter(
-                        setup.topics(), overlay, pipeline, offsets, limits, events::mayCreateTopic);
+                        setup.topics(),
+                        overlay,
+                        pipeline,
+                        offsets,
+                        limits,
+                        listeners.topics()::mayCreateTopic);
         sends =
                 new SendWriter(
                         overlay,
@@ -126,18 +140,26 @@ public final class GroupEngine {
                         sends,
                         executor,
                         new PopReader.Context(
-                                clock, environment.random(), commands, events::onPopExpired));
+                                clock,
+                                environment.random(),
+                                commands,
+                                listeners.pops()::onPopExpired));
         retention =
                 new RetentionWriter(
                         new RetentionWriter.Parts(
-                                state, pendingState, store, pipeline, disk, events),
+                                state, pendingState, store, pipeline, disk, listeners.retention()),
                         setup,
                         lifecycle,
                         environment);
         pending =
                 new PendingWriter(
                         new PendingWriter.Parts(
-                                pendingState, overlay, pipeline, sends, topics, events),
+                                pendingState,
+                                overlay,
+                                pipeline,
+                                sends,
+                                topics,
+                                listeners.pending()),
                         setup.pending().transactions(),
                         retention.clockGuard(),
                         executor,
@@ -376,7 +398,7 @@ public final class GroupEngine {
 
     /**
      * Detaches the strategy permanently so that the replica's data can be replaced, provided that
-     * the replica still {@linkplain GroupEvents#onRebuild needs a rebuild}. The unapplied log tail
+     * the replica still {@linkplain RoleListener#onRebuild needs a rebuild}. The unapplied log tail
      * is quarantined first. Exactly one of the callbacks runs, on the executor. The caller must
      * still call {@link #stop}.
      *
@@ -418,14 +440,14 @@ public final class GroupEngine {
         // Publish topic changes before completing commands, so that a client that has created a
         // topic finds its route.
         if (!state.topicsChanged().isEmpty() || !state.topicsDeleted().isEmpty()) {
-            events.onTopics(state.topicsChanged(), state.topicsDeleted());
+            listeners.topics().onTopics(state.topicsChanged(), state.topicsDeleted());
         }
-        long[] queues = pipeline.applied(record, events::runResponses);
+        long[] queues = pipeline.applied(record, responseRunner);
         arrivals.notifyQueues(record, queues);
     }
 
     private void arrived(long queue) {
-        events.onArrival(queue);
+        listeners.commits().onArrival(queue);
         pops.arrived(queue);
     }
 
@@ -450,7 +472,7 @@ public final class GroupEngine {
             pops.start();
             retention.start();
             pending.start();
-            events.onMaster(term);
+            listeners.role().onMaster(term);
         }
 
         @Override
@@ -471,12 +493,12 @@ public final class GroupEngine {
             pops.stop(refusal);
             pending.stop();
             alarms().ofMaster().clearAll();
-            events.onNotMaster();
+            listeners.role().onNotMaster();
         }
 
         @Override
         public void follow(Term term) {
-            events.onSlave(term);
+            listeners.role().onSlave(term);
         }
 
         @Override
@@ -486,7 +508,7 @@ public final class GroupEngine {
 
         @Override
         public void acknowledged(long position) {
-            pipeline.acknowledged(position, events::runResponses);
+            pipeline.acknowledged(position, responseRunner);
         }
 
         @Override
@@ -502,7 +524,7 @@ public final class GroupEngine {
 
         @Override
         public void rebuild(NodeId from) {
-            events.onRebuild(from);
+            listeners.role().onRebuild(from);
         }
 
         @Override
@@ -515,7 +537,7 @@ public final class GroupEngine {
 
         @Override
         public void failed(WaystationException cause) {
-            events.onFailure(cause);
+            listeners.role().onFailure(cause);
         }
     }
 }

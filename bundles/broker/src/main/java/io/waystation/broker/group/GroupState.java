@@ -250,7 +250,7 @@ final class GroupState {
             case EntryKind.TOPIC -> applyTopic(entry.body(), changes);
             case EntryKind.CONSUMER_GROUP -> applyGroup(entry.body(), changes);
             case EntryKind.CONSUMER_OFFSETS -> applyOffsets(entry.body(), changes);
-            case EntryKind.OFFSET_RESET -> ResetLog.apply(entry.body(), changes);
+            case EntryKind.OFFSET_RESET -> ResetEntries.apply(entry.body(), changes);
             case EntryKind.QUEUE_LOCK -> applyLock(entry.body(), changes);
             case EntryKind.POP_DELIVERY,
                     EntryKind.POP_SETTLED,
@@ -274,7 +274,7 @@ final class GroupState {
     }
 
     private void applyTopic(ByteBuffer body, StateChanges changes) {
-        byte[] value = bytes(body);
+        byte[] value = EntryCodec.bytes(body);
         boolean isDeleted = EntryCodec.isDeleted(body);
         TopicSettings topic = EntryCodec.topic(body);
         byte[] key = StateKeys.named(StateKeys.TOPIC, topic.name());
@@ -300,7 +300,7 @@ final class GroupState {
     }
 
     private void applyGroup(ByteBuffer body, StateChanges changes) {
-        byte[] value = bytes(body);
+        byte[] value = EntryCodec.bytes(body);
         boolean isDeleted = EntryCodec.isDeleted(body);
         ConsumerGroupSettings group = EntryCodec.group(body);
         byte[] key = StateKeys.named(StateKeys.GROUP, group.name());
@@ -410,11 +410,5 @@ final class GroupState {
                         + " holds "
                         + what
                         + ", which this version does not know: install a newer one");
-    }
-
-    static byte[] bytes(ByteBuffer body) {
-        byte[] bytes = new byte[body.remaining()];
-        body.get(body.position(), bytes);
-        return bytes;
     }
 }

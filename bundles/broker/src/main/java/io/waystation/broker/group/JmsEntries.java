@@ -18,7 +18,10 @@ import java.nio.ByteBuffer;
  *              int16 key length, key, and for a put int32 value length, value
  * </pre>
  */
-final class JmsEntries {
+public final class JmsEntries {
+    /** The first byte of every JMS key in the state table. */
+    public static final byte KEY_PREFIX = 'J';
+
     private static final byte DELETE = 0;
     private static final byte PUT = 1;
     private static final byte INSERT = 2;
@@ -56,7 +59,7 @@ final class JmsEntries {
         while (body.hasRemaining()) {
             byte operation = body.get();
             byte[] key = read(body, body.getShort());
-            Check.that(key[0] == JmsLog.KEY_PREFIX, "a JMS entry changes key prefix %s", key[0]);
+            Check.that(key[0] == KEY_PREFIX, "a JMS entry changes key prefix %s", key[0]);
             switch (operation) {
                 case DELETE -> changes.delete(key);
                 case PUT -> changes.put(key, read(body, body.getInt()));
@@ -73,5 +76,12 @@ final class JmsEntries {
         byte[] bytes = new byte[length];
         body.get(bytes);
         return bytes;
+    }
+
+    /** Decodes the body of a {@code JMS_STATE} entry. */
+    public static StateChanges changesOf(ByteBuffer body) {
+        StateChanges changes = new StateChanges();
+        apply(body, changes);
+        return changes;
     }
 }

@@ -9,7 +9,6 @@ import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -20,8 +19,6 @@ import java.util.function.Consumer;
  * methods that write must be called from a posted task.
  */
 public final class JmsLog {
-    /** The first byte of every JMS key in the state table. */
-    public static final byte KEY_PREFIX = 'J';
 
     private final GroupStore store;
     private final BatchPipeline pipeline;
@@ -81,7 +78,7 @@ public final class JmsLog {
                     .entryAt(
                             position,
                             EntryKind.JMS_PAYLOAD,
-                            body -> found.add(GroupState.bytes(body)));
+                            body -> found.add(EntryCodec.bytes(body)));
         } catch (WaystationException e) {
             if (e.category() != WaystationException.Category.ERROR) {
                 throw e;
@@ -126,12 +123,5 @@ public final class JmsLog {
     /** Completes when everything appended so far is committed, possibly before returning. */
     public void awaitCommit(Completion completion) {
         pipeline.completeAfterCommit(completion);
-    }
-
-    /** Decodes the body of a {@code JMS_STATE} entry. */
-    public static StateChanges changesOf(ByteBuffer body) {
-        StateChanges changes = new StateChanges();
-        JmsEntries.apply(body, changes);
-        return changes;
     }
 }

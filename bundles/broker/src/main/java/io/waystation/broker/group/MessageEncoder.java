@@ -18,8 +18,7 @@ final class MessageEncoder {
 
     private static final int MAGIC_SHORT_TOPIC = 0xDAA320A7;
     private static final int MAGIC_LONG_TOPIC = 0xDAA320AB;
-    static final int BORN_HOST_IPV6 = 0x10;
-    static final int STORE_HOST_IPV6 = 0x20;
+
     private static final int IPV4_HOST_LENGTH = 8;
     private static final byte PROPERTY_END = 2;
 
@@ -133,12 +132,12 @@ final class MessageEncoder {
     }
 
     private int systemFlag(MessageDraft draft) {
-        int flag = draft.systemFlag() & ~(BORN_HOST_IPV6 | STORE_HOST_IPV6);
+        int flag = draft.systemFlag() & ~(SystemFlags.BORN_HOST_IPV6 | SystemFlags.STORE_HOST_IPV6);
         if (draft.bornHost().remaining() > IPV4_HOST_LENGTH) {
-            flag |= BORN_HOST_IPV6;
+            flag |= SystemFlags.BORN_HOST_IPV6;
         }
         if (storeHost.remaining() > IPV4_HOST_LENGTH) {
-            flag |= STORE_HOST_IPV6;
+            flag |= SystemFlags.STORE_HOST_IPV6;
         }
         return flag;
     }

@@ -150,9 +150,9 @@ final class PendingMessage {
             int systemFlag = in.getInt();
             long bornTimeMs = in.getLong();
             ByteBuffer bornHost =
-                    take((systemFlag & MessageEncoder.BORN_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
+                    take((systemFlag & SystemFlags.BORN_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
             long storeTimeMs = in.getLong();
-            skip((systemFlag & MessageEncoder.STORE_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
+            skip((systemFlag & SystemFlags.STORE_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
             int reconsumeTimes = in.getInt();
             skip(Long.BYTES);
             ByteBuffer messageBody = take(in.getInt());

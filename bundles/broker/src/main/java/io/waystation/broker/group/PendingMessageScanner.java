@@ -85,7 +85,7 @@ final class PendingMessageScanner {
                                 body ->
                                         read.set(
                                                 new PendingMessage(
-                                                        ByteBuffer.wrap(GroupState.bytes(body)))));
+                                                        ByteBuffer.wrap(EntryCodec.bytes(body)))));
         return read.get();
     }
 }

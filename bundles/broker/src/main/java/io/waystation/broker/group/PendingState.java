@@ -255,7 +255,7 @@ final class PendingState {
         int kind = prefix == StateKeys.HALF ? EntryKind.HALF : EntryKind.TIMER;
         AtomicReference<byte[]> read = new AtomicReference<>();
         try {
-            store.finder().entryAt(position, kind, body -> read.set(GroupState.bytes(body)));
+            store.finder().entryAt(position, kind, body -> read.set(EntryCodec.bytes(body)));
         } catch (WaystationException e) {
             if (e.category() != WaystationException.Category.ERROR) {
                 throw e;

@@ -21,11 +21,6 @@ public final class PendingWriter {
     private static final int END_LENGTH = 2 * Long.BYTES;
     private static final int CHECK_LENGTH = 4 * Long.BYTES + Integer.BYTES;
 
-    /** The mask of the protocol's transaction bits in a message's system flag. */
-    static final int TRANSACTION_MASK = 0xC;
-
-    static final int TRANSACTION_COMMIT = 0x8;
-
     private final PendingState state;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
@@ -34,7 +29,7 @@ public final class PendingWriter {
     private final GroupSetup.Transactions rules;
     private final NodeClock clock;
     private final ClockGuard clockGuard;
-    private final GroupEvents events;
+    private final PendingListener listener;
     private final CommandDispatcher dispatcher;
     private final DueRunner timers;
     private final DueRunner checks;
@@ -47,7 +42,7 @@ public final class PendingWriter {
             BatchPipeline pipeline,
             SendWriter sends,
             TopicWriter topics,
-            GroupEvents events) {}
+            PendingListener listener) {}
 
     PendingWriter(
             Parts parts,
@@ -61,7 +56,7 @@ public final class PendingWriter {
         this.pipeline = parts.pipeline;
         this.sends = parts.sends;
         this.topics = parts.topics;
-        this.events = parts.events;
+        this.listener = parts.listener;
         this.rules = rules;
         this.clock = clock;
         this.clockGuard = clockGuard;
@@ -195,7 +190,9 @@ public final class PendingWriter {
                 return;
             }
             MessageDraft draft = content.draft();
-            int flag = (draft.systemFlag() & ~TRANSACTION_MASK) | TRANSACTION_COMMIT;
+            int flag =
+                    (draft.systemFlag() & ~SystemFlags.TRANSACTION_MASK)
+                            | SystemFlags.TRANSACTION_COMMIT;
             draft.flagged(draft.flag(), flag).prepared(command.position());
             deliver(batch, topic, content);
         }
@@ -253,7 +250,7 @@ public final class PendingWriter {
             return content.length();
         }
         String producerGroup = message.producerGroup();
-        boolean hasProducer = events.hasProducer(producerGroup);
+        boolean hasProducer = listener.hasProducer(producerGroup);
         DueEntry end = new DueEntry(content.storeTimeMs() + rules.ageMsMax(), due.position());
         if (!hasProducer && parked.add(producerGroup, end)) {
             state.halves().remove(due);
@@ -284,7 +281,7 @@ public final class PendingWriter {
     private void resumeParked() {
         long nowMs = clockGuard.poll();
         for (DueEntry end :
-                parked.takeReady(events::hasProducer, clockGuard.isPaused() ? 0 : nowMs)) {
+                parked.takeReady(listener::hasProducer, clockGuard.isPaused() ? 0 : nowMs)) {
             IndexEntry half = state.at(end.position());
             if (half != null) {
                 state.halves().add(half.due());
@@ -297,7 +294,7 @@ public final class PendingWriter {
                 new Completion() {
                     @Override
                     public void committed() {
-                        events.onTransactionCheck(check);
+                        listener.onTransactionCheck(check);
                     }
 
                     @Override
@@ -325,7 +322,7 @@ public final class PendingWriter {
     private @Nullable PendingMessage read(byte prefix, long position) {
         PendingMessage message = state.message(prefix, position);
         if (message == null) {
-            events.onUnreadable(position);
+            listener.onUnreadable(position);
         }
         return message;
     }

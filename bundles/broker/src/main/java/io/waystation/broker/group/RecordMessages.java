@@ -168,7 +168,7 @@ public final class RecordMessages {
     private static Kind kind(ByteBuffer message) {
         int systemFlag = message.getInt(message.position() + SYSTEM_FLAG_AT);
         boolean isCommitted =
-                (systemFlag & PendingWriter.TRANSACTION_MASK) == PendingWriter.TRANSACTION_COMMIT;
+                (systemFlag & SystemFlags.TRANSACTION_MASK) == SystemFlags.TRANSACTION_COMMIT;
         return isCommitted ? Kind.DELIVERED : Kind.SENT;
     }
 

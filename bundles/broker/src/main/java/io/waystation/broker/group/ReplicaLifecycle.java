@@ -110,7 +110,7 @@ final class ReplicaLifecycle {
             NodeEnvironment environment,
             SerialExecutor executor,
             StrategyEpochs epochs,
-            GroupEvents events,
+            StrategyListener listener,
             Callbacks callbacks) {
         this.setup = setup;
         this.log = new WatchedLog(setup.group(), log);
@@ -118,7 +118,8 @@ final class ReplicaLifecycle {
         this.executor = executor;
         this.epochs = epochs;
         this.change =
-                new StrategyChange(setup.node(), epochs, executor, events, new ChangeParticipant());
+                new StrategyChange(
+                        setup.node(), epochs, executor, listener, new ChangeParticipant());
         this.callbacks = callbacks;
         this.alarms = new GroupAlarms(setup.group(), environment.clock());
     }

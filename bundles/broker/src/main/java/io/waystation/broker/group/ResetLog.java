@@ -5,7 +5,6 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.List;
  * enforces them. Below feature level 2 only the offsets are written. Thread-safe.
  */
 public final class ResetLog {
-    private static final long ADOPTED = -1;
 
     private final GroupStore store;
     private final BatchPipeline pipeline;
@@ -56,7 +54,8 @@ public final class ResetLog {
      */
     public void end(String group, long queue) {
         dispatcher.post(
-                () -> write(group, new long[] {queue}, new long[] {ADOPTED}), refusal -> {});
+                () -> write(group, new long[] {queue}, new long[] {ResetEntries.ADOPTED}),
+                refusal -> {});
     }
 
     /** Returns the committed resets that are not adopted yet. May read from disk. */
@@ -85,18 +84,5 @@ public final class ResetLog {
             out.putLong(queues[i]).putLong(targets[i]);
         }
         batch.endEntry();
-    }
-
-    static void apply(ByteBuffer body, StateChanges changes) {
-        String group = EntryCodec.text(body);
-        while (body.hasRemaining()) {
-            byte[] key = StateKeys.queue(StateKeys.RESET, group, body.getLong());
-            long offset = body.getLong();
-            if (offset == ADOPTED) {
-                changes.delete(key);
-            } else {
-                changes.put(key, StateKeys.number(offset));
-            }
-        }
     }
 }

@@ -72,7 +72,7 @@ final class RetentionWriter {
             GroupStore store,
             BatchPipeline pipeline,
             DiskGuard disk,
-            GroupEvents events) {}
+            RetentionListener listener) {}
 
     RetentionWriter(
             Parts parts,
@@ -87,7 +87,7 @@ final class RetentionWriter {
         this.copiedBytesMax = setup.pending().copiedBytesMax();
         this.unread = new UnreadScanner(parts.state, store, holds::isTracked);
         this.clockGuard = new ClockGuard(environment.clock(), this::hasMessages);
-        this.report = new TrimReporter(parts.events, store, environment.clock());
+        this.report = new TrimReporter(parts.listener, store, environment.clock());
         this.alarms = new RetentionAlarms(setup.group(), lifecycle.alarms(), Names::isDeadLetter);
     }
 
@@ -297,7 +297,7 @@ final class RetentionWriter {
         isUrgent = position > trimmed && position < limit.position();
         if (position <= trimmed) {
             holder = "scheduled and half messages (broker.retention.pendingBytes)";
-            parts.events.onTrimHeld(parts.pending.copiedBytes());
+            parts.listener.onTrimHeld(parts.pending.copiedBytes());
         }
         return position;
     }
@@ -349,7 +349,9 @@ final class RetentionWriter {
 
     private boolean hasMessages() {
         try {
-            return hasState(StateKeys.HALF) || hasState(JmsLog.KEY_PREFIX) || unread.hasMessages();
+            return hasState(StateKeys.HALF)
+                    || hasState(JmsEntries.KEY_PREFIX)
+                    || unread.hasMessages();
         } catch (WaystationException damaged) {
             return true;
         }

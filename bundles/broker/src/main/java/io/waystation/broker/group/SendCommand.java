@@ -66,7 +66,8 @@ public abstract class SendCommand implements Completion {
      * identifies a half message by its position, which a failover can reuse until then. A consumer
      * moves its offset past a message once its retry or dead letter is acknowledged.
      */
-    final boolean needsCommit() {
+    @Override
+    public final boolean needsCommit() {
         return messages.getFirst().half() != null
                 || Names.isRetry(topic())
                 || Names.isDeadLetter(topic());

@@ -23,7 +23,7 @@ final class SiteGatedCallbacks implements ReplicaLifecycle.Callbacks {
     record Parts(
             GroupState state,
             BooleanSupplier isDiskFull,
-            GroupEvents events,
+            RoleListener listener,
             Consumer<WaystationException> failure) {}
 
     SiteGatedCallbacks(
@@ -123,7 +123,7 @@ final class SiteGatedCallbacks implements ReplicaLifecycle.Callbacks {
 
         @Override
         public void siteChanged() {
-            parts.events.onSiteChange();
+            parts.listener.onSiteChange();
         }
 
         @Override

@@ -26,7 +26,7 @@ final class StrategyChange {
     private final NodeId node;
     private final StrategyEpochs epochs;
     private final SerialExecutor executor;
-    private final GroupEvents events;
+    private final StrategyListener listener;
     private final Participant participant;
     private boolean isInProgress;
     private @Nullable Scheduled retry;
@@ -58,12 +58,12 @@ final class StrategyChange {
             NodeId node,
             StrategyEpochs epochs,
             SerialExecutor executor,
-            GroupEvents events,
+            StrategyListener listener,
             Participant participant) {
         this.node = node;
         this.epochs = epochs;
         this.executor = executor;
-        this.events = events;
+        this.listener = listener;
         this.participant = participant;
     }
 
@@ -94,7 +94,7 @@ final class StrategyChange {
             participant.requestNextEpoch();
             scheduleRetry();
         } else if (participant.isMaster() && !isInProgress) {
-            proposeBarrier(events.strategy(desired.strategy()));
+            proposeBarrier(listener.strategy(desired.strategy()));
         }
     }
 
@@ -112,10 +112,10 @@ final class StrategyChange {
 
     private void enterEpoch(Era next) {
         String founder = next.founders().get(node);
-        boolean isFounder = founder != null && events.isThisReplica(founder);
+        boolean isFounder = founder != null && listener.isThisReplica(founder);
         participant.leave(refusal());
         epochs.enter(next, isFounder, participant.appliedIndex());
-        events.onStrategy(next.strategy());
+        listener.onStrategy(next.strategy());
     }
 
     /**

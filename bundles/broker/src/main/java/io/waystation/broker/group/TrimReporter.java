@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class TrimReporter {
     private static final long REPORT_INTERVAL_NS = TimeUnit.HOURS.toNanos(1);
 
-    private final GroupEvents events;
+    private final RetentionListener listener;
     private final GroupStore store;
     private final NodeClock clock;
     private final Set<Cause> causes = EnumSet.noneOf(Cause.class);
@@ -29,8 +29,8 @@ final class TrimReporter {
     private long bytes;
     private long reportedNs;
 
-    TrimReporter(GroupEvents events, GroupStore store, NodeClock clock) {
-        this.events = events;
+    TrimReporter(RetentionListener listener, GroupStore store, NodeClock clock) {
+        this.listener = listener;
         this.store = store;
         this.clock = clock;
     }
@@ -78,7 +78,7 @@ final class TrimReporter {
         if (causes.isEmpty() || !isDue) {
             return;
         }
-        events.onTrimmed(new TrimSummary(bytes, store.finder().earliestStoreTimeMs(), causes));
+        listener.onTrimmed(new TrimSummary(bytes, store.finder().earliestStoreTimeMs(), causes));
         reportedNs = now;
         reportedCauses.clear();
         reportedCauses.addAll(causes);

@@ -1,13 +1,18 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.group.CommitListener;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupEvents;
+import io.waystation.broker.group.GroupListeners;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.PendingListener;
 import io.waystation.broker.group.PopExpired;
+import io.waystation.broker.group.PopListener;
+import io.waystation.broker.group.RoleListener;
+import io.waystation.broker.group.StrategyListener;
+import io.waystation.broker.group.TopicListener;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
-import io.waystation.broker.group.TrimSummary;
 import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.SetAside;
@@ -43,7 +48,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -117,7 +121,7 @@ public final class Broker implements AutoCloseable {
             started = List.of(executor, timers);
             readers = new ReaderPool(node.threads().readers());
 
-            engine = new GroupEngine(setup(storeHost), store, environment, executor, new Events());
+            engine = new GroupEngine(setup(storeHost), store, environment, executor, listeners());
             engine.site().fence().configure(node.site().of(options.group()));
             routes = new RoutePublisher(node.routes(), options, port, engine, clock);
             services = new ClientServices(options, node, engine, storeHost, readers, timers);
@@ -304,6 +308,18 @@ public final class Broker implements AutoCloseable {
         }
     }
 
+    private GroupListeners listeners() {
+        ClientEvents clients = new ClientEvents();
+        return new GroupListeners(
+                new RoleEvents(),
+                new StrategyEvents(),
+                clients,
+                new TopicEvents(),
+                clients,
+                clients,
+                new RetentionLogger(options.group()));
+    }
+
     private GroupSetup setup(HostAddress storeHost) {
         return new GroupSetup(
                 options.group(),
@@ -354,8 +370,8 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** Handles the engine's events. Runs on the group's executor. */
-    private final class Events implements GroupEvents {
+    /** Starts and stops this broker's services as its role changes. */
+    private final class RoleEvents implements RoleListener {
         @Override
         public void onMaster(Term term) {
             services.sessions().resets().inherit(engine, clock);
@@ -407,6 +423,51 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
+        public void onFailure(WaystationException cause) {
+            failure.complete(String.valueOf(cause.getMessage()));
+            routes.withdraw();
+            LOG.error(
+                    "Group {} has stopped on this node: {}",
+                    options.group(),
+                    cause.getMessage(),
+                    cause);
+        }
+    }
+
+    private final class StrategyEvents implements StrategyListener {
+        @Override
+        public @Nullable ReplicationStrategy strategy(String name) {
+            return strategies.find(name);
+        }
+
+        @Override
+        public boolean isThisReplica(String id) {
+            return home != null && home.isReplica(id);
+        }
+
+        @Override
+        public void onStrategy(String name) {
+            strategies.changed(name);
+        }
+    }
+
+    private final class TopicEvents implements TopicListener {
+        @Override
+        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
+            automaticTopics.deleted(deleted);
+            services.sessions().addedQueues().topicsChanged(changed, deleted);
+            routes.topics(changed, deleted);
+            deleted.forEach(topic -> services.traffic().forget(topic.name()));
+        }
+
+        @Override
+        public boolean mayCreateTopic(String topic) {
+            return automaticTopics.mayAutoCreate(topic);
+        }
+    }
+
+    private final class ClientEvents implements CommitListener, PopListener, PendingListener {
+        @Override
         public void runResponses(Runnable answers) {
             IoThreads.together(answers);
         }
@@ -422,19 +483,6 @@ public final class Broker implements AutoCloseable {
         }
 
         @Override
-        public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
-            automaticTopics.deleted(deleted);
-            services.sessions().addedQueues().topicsChanged(changed, deleted);
-            routes.topics(changed, deleted);
-            deleted.forEach(topic -> services.traffic().forget(topic.name()));
-        }
-
-        @Override
-        public boolean mayCreateTopic(String topic) {
-            return automaticTopics.mayAutoCreate(topic);
-        }
-
-        @Override
         public boolean hasProducer(String producerGroup) {
             return services.sessions().producer(producerGroup) != null;
         }
@@ -447,53 +495,6 @@ public final class Broker implements AutoCloseable {
         @Override
         public void onUnreadable(long position) {
             engine.alarms().ofMaster().raise(SetAside.pendingMessage(position));
-        }
-
-        @Override
-        public void onTrimHeld(long keptBytes) {
-            LOG.warn(
-                    "Group {}: retention is blocked because scheduled and half messages would"
-                            + " exceed broker.retention.pendingBytes; they use {} bytes",
-                    options.group(),
-                    keptBytes);
-        }
-
-        @Override
-        public void onTrimmed(TrimSummary trimmed) {
-            LOG.info(
-                    "Group {}: {} bytes of the log are deleted, {}, because of {}",
-                    options.group(),
-                    trimmed.bytes(),
-                    trimmed.keptFromMs() < 0
-                            ? "all messages"
-                            : "messages from before " + Instant.ofEpochMilli(trimmed.keptFromMs()),
-                    trimmed.causes());
-        }
-
-        @Override
-        public @Nullable ReplicationStrategy strategy(String name) {
-            return strategies.find(name);
-        }
-
-        @Override
-        public boolean isThisReplica(String id) {
-            return home != null && home.isReplica(id);
-        }
-
-        @Override
-        public void onStrategy(String name) {
-            strategies.changed(name);
-        }
-
-        @Override
-        public void onFailure(WaystationException cause) {
-            failure.complete(String.valueOf(cause.getMessage()));
-            routes.withdraw();
-            LOG.error(
-                    "Group {} has stopped on this node: {}",
-                    options.group(),
-                    cause.getMessage(),
-                    cause);
         }
     }
 }

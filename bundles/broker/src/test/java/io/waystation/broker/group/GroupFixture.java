@@ -33,7 +33,14 @@ import java.util.Set;
  * A group engine on an in-memory store, with an executor and a clock that the test advances
  * manually.
  */
-final class GroupFixture implements GroupEvents {
+final class GroupFixture
+        implements RoleListener,
+                StrategyListener,
+                CommitListener,
+                TopicListener,
+                PopListener,
+                PendingListener,
+                RetentionListener {
     /**
      * Delay levels of 1, 5 and 10 s, a maximum delay of one day, a copy quota of 4 KiB and at most
      * two transaction checks.
@@ -84,7 +91,13 @@ final class GroupFixture implements GroupEvents {
                         retention,
                         PENDING,
                         () -> disk);
-        this.engine = new GroupEngine(setup, store, environment, executor, this);
+        this.engine =
+                new GroupEngine(
+                        setup,
+                        store,
+                        environment,
+                        executor,
+                        new GroupListeners(this, this, this, this, this, this, this));
     }
 
     /**

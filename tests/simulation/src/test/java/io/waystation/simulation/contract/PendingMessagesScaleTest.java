@@ -5,13 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.OperatingSystemMXBean;
 
+import io.waystation.broker.group.CommitListener;
 import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupEvents;
+import io.waystation.broker.group.GroupListeners;
 import io.waystation.broker.group.GroupSetup;
 import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.PendingListener;
+import io.waystation.broker.group.PopListener;
 import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.RetentionListener;
+import io.waystation.broker.group.RoleListener;
 import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.StrategyListener;
+import io.waystation.broker.group.TopicListener;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
 import io.waystation.broker.single.SingleReplicationStrategy;
@@ -203,7 +210,10 @@ class PendingMessagesScaleTest {
                                     1 << 20,
                                     new GroupSetup.Transactions(6_000, 30_000, 15, 86_400_000)),
                             () -> DiskUsage.UNLIMITED);
-            engine = new GroupEngine(setup, store, environment, executor, new Events(master));
+            Events events = new Events(master);
+            GroupListeners listeners =
+                    new GroupListeners(events, events, events, events, events, events, events);
+            engine = new GroupEngine(setup, store, environment, executor, listeners);
             engine.attach(new SingleReplicationStrategy(), ReplicaPorts.ALONE);
             assertTrue(master.await(WAIT_S, TimeUnit.SECONDS));
         }
@@ -247,7 +257,14 @@ class PendingMessagesScaleTest {
         }
     }
 
-    private static final class Events implements GroupEvents {
+    private static final class Events
+            implements RoleListener,
+                    StrategyListener,
+                    CommitListener,
+                    TopicListener,
+                    PopListener,
+                    PendingListener,
+                    RetentionListener {
         private final CountDownLatch master;
 
         Events(CountDownLatch master) {

@@ -3,12 +3,19 @@ package io.waystation.simulation.jms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.CommitListener;
 import io.waystation.broker.group.Completion;
 import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupEvents;
+import io.waystation.broker.group.GroupListeners;
 import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.PendingListener;
+import io.waystation.broker.group.PopListener;
 import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.RetentionListener;
+import io.waystation.broker.group.RoleListener;
+import io.waystation.broker.group.StrategyListener;
+import io.waystation.broker.group.TopicListener;
 import io.waystation.broker.group.TopicSettings;
 import io.waystation.broker.group.TransactionCheck;
 import io.waystation.broker.jms.JmsService;
@@ -47,7 +54,14 @@ import java.util.stream.Stream;
  * A simulated broker group with the JMS service. Its disk survives crashes and occasionally refuses
  * writes.
  */
-final class JmsNode implements GroupEvents {
+final class JmsNode
+        implements RoleListener,
+                StrategyListener,
+                CommitListener,
+                TopicListener,
+                PopListener,
+                PendingListener,
+                RetentionListener {
     /** A disk usage whose free space is below the reserve, so that sends are refused. */
     static final DiskUsage ALMOST_FULL = new DiskUsage(1L << 40, 900L << 20);
 
@@ -188,7 +202,13 @@ final class JmsNode implements GroupEvents {
                                 1 << 20,
                                 new GroupSetup.Transactions(50, 100, 3, 60_000)),
                         () -> disk);
-        engine = new GroupEngine(setup, store, environment, executor, this);
+        engine =
+                new GroupEngine(
+                        setup,
+                        store,
+                        environment,
+                        executor,
+                        new GroupListeners(this, this, this, this, this, this, this));
         service = new JmsService(engine, environment, executor, "elsewhere"::equals);
         strategy =
                 new DelayedStrategy(

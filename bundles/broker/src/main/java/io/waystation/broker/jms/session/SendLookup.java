@@ -1,6 +1,6 @@
 package io.waystation.broker.jms.session;
 
-import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.JmsEntries;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.Table;
@@ -65,7 +65,7 @@ final class SendLookup {
                 if (entries.position() > id && entries.kind() == EntryKind.JMS_STATE) {
                     stored.clear();
                     serials.clear();
-                    JmsLog.changesOf(entries.body()).visit(this::recordChange);
+                    JmsEntries.changesOf(entries.body()).visit(this::recordChange);
                     return;
                 }
             }

@@ -1,6 +1,6 @@
 package io.waystation.broker.jms.session;
 
-import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.JmsEntries;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
@@ -66,7 +66,7 @@ public final class TailMessages {
         for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
             if (entries.kind() == EntryKind.JMS_STATE) {
                 StateEntry entry = new StateEntry();
-                JmsLog.changesOf(entries.body()).visit(entry::note);
+                JmsEntries.changesOf(entries.body()).visit(entry::note);
                 entry.collect(sends);
             }
         }

@@ -1,6 +1,6 @@
 package io.waystation.broker.jms.store;
 
-import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.JmsEntries;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +119,7 @@ public enum Table {
     /** Returns a key, or with fewer parts a key prefix. */
     public byte[] key(long... parts) {
         ByteBuffer key = ByteBuffer.allocate(PREFIX_LENGTH + parts.length * Long.BYTES);
-        key.put(JmsLog.KEY_PREFIX).put(letter);
+        key.put(JmsEntries.KEY_PREFIX).put(letter);
         for (long part : parts) {
             key.putLong(part);
         }

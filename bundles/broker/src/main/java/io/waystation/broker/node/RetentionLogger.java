@@ -1,0 +1,36 @@
+package io.waystation.broker.node;
+
+import io.waystation.broker.group.RetentionListener;
+import io.waystation.broker.group.TrimSummary;
+import io.waystation.spi.GroupName;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Instant;
+
+/** Reports a group's trims in the broker's log. */
+record RetentionLogger(GroupName group) implements RetentionListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
+
+    @Override
+    public void onTrimHeld(long keptBytes) {
+        LOG.warn(
+                "Group {}: retention is blocked because scheduled and half messages would"
+                        + " exceed broker.retention.pendingBytes; they use {} bytes",
+                group,
+                keptBytes);
+    }
+
+    @Override
+    public void onTrimmed(TrimSummary trimmed) {
+        LOG.info(
+                "Group {}: {} bytes of the log are deleted, {}, because of {}",
+                group,
+                trimmed.bytes(),
+                trimmed.keptFromMs() < 0
+                        ? "all messages"
+                        : "messages from before " + Instant.ofEpochMilli(trimmed.keptFromMs()),
+                trimmed.causes());
+    }
+}
