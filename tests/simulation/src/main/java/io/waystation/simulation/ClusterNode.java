@@ -1,6 +1,6 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.PopExpired;
+import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.Registration;
 import io.waystation.controller.admin.ConfigurationDocument;

@@ -1,6 +1,6 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Refusal;
 import io.waystation.controller.GroupCommand;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.lease.LeaseTimes;

@@ -1,8 +1,8 @@
 package io.waystation.simulation;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
 import io.waystation.simulation.Violation.Rule;
 
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.GroupView;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.QueueIndex;

@@ -1,9 +1,9 @@
 package io.waystation.simulation;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.TransactionEnd;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.pending.TransactionEnd;
 import io.waystation.spi.env.NodeClock;
 
 import java.util.ArrayList;

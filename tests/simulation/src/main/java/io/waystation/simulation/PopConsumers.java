@@ -1,14 +1,14 @@
 package io.waystation.simulation;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.PopCommand;
-import io.waystation.broker.group.PopExpired;
-import io.waystation.broker.group.PopReceipt;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
-import io.waystation.broker.group.RequestMode;
-import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.RequestMode;
+import io.waystation.broker.group.pop.PopCommand;
+import io.waystation.broker.group.pop.PopExpired;
+import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.simulation.PopProbe.Popped;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.spi.store.QueueIndex;

@@ -1,8 +1,8 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.PopReceipt;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.store.GroupStore;

@@ -1,8 +1,8 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.PopCommand;
-import io.waystation.broker.group.PopReceipt;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.pop.PopCommand;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.store.QueueIndex;
 

@@ -1,7 +1,7 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
 import io.waystation.simulation.Violation.Rule;
 
 import java.util.EnumMap;

@@ -1,9 +1,9 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.wire.message.StoredMessage;
 

@@ -1,7 +1,7 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.PopExpired;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedClock;

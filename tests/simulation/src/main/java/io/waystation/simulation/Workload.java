@@ -1,13 +1,13 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.KeyHash;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
-import io.waystation.broker.group.SendCommand;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.spi.env.NodeClock;
 
 import java.nio.ByteBuffer;

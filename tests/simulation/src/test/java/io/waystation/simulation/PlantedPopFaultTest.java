@@ -1,9 +1,9 @@
 package io.waystation.simulation;
 
-import io.waystation.broker.group.PopExpired;
-import io.waystation.broker.group.PopReceipt;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.StateTable;

@@ -1,6 +1,6 @@
 package io.waystation.broker.acl;
 
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.access.AccessRules;
 import io.waystation.spi.access.ClientAccess;

@@ -1,6 +1,6 @@
 package io.waystation.broker.acl;
 
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
 import io.waystation.spi.access.ClientRights;
 import io.waystation.spi.access.Permission;
 import io.waystation.wire.RemotingCommand;

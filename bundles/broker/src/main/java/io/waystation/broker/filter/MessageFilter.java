@@ -1,6 +1,6 @@
 package io.waystation.broker.filter;
 
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.BodyException;

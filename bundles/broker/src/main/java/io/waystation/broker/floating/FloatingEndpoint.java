@@ -1,7 +1,7 @@
 package io.waystation.broker.floating;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.MasterClaim;
+import io.waystation.broker.group.lifecycle.MasterClaim;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.FloatingAddress;

@@ -1,6 +1,12 @@
 package io.waystation.broker.group;
 
-import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Refusal.Reason;
+import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
+import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;

@@ -1,5 +1,10 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.health.DiskGuard;
+import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
+import io.waystation.broker.group.pending.PendingWriter;
+import io.waystation.broker.group.pop.PopService;
+import io.waystation.broker.group.retention.RetentionWriter;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.spi.env.SerialExecutor;
 

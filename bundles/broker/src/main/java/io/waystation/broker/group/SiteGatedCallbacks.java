@@ -1,8 +1,13 @@
 package io.waystation.broker.group;
 
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
+import io.waystation.broker.group.lifecycle.RoleListener;
 import io.waystation.broker.group.site.LocalWriters;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteState;
+import io.waystation.broker.group.state.GroupState;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;

@@ -26,9 +26,9 @@
  * refusal is reported on the caller's thread. They must not block.
  *
  * <p>Every state change is an entry in a batch record; {@link
- * io.waystation.broker.group.EntryCodec} and {@link io.waystation.spi.log.MessageEntry} describe
- * the layouts. The state is a function of the committed records only, and is kept in the store's
- * state table under the keys in {@link io.waystation.broker.group.StateKeys}.
+ * io.waystation.broker.group.format.EntryCodec} and {@link io.waystation.spi.log.MessageEntry}
+ * describe the layouts. The state is a function of the committed records only, and is kept in the
+ * store's state table under the keys in {@link io.waystation.broker.group.format.StateKeys}.
  */
 @NullMarked
 package io.waystation.broker.group;

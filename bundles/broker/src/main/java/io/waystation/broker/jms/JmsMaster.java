@@ -1,7 +1,7 @@
 package io.waystation.broker.jms;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueueSweeper;

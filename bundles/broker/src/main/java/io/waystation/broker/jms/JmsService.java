@@ -1,9 +1,9 @@
 package io.waystation.broker.jms;
 
-import io.waystation.broker.group.Completion;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.JmsLog;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.jms.queue.WorkBudget;
 import io.waystation.broker.jms.session.JmsRequest;
 import io.waystation.broker.jms.store.Rows;

@@ -1,8 +1,8 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.TopicRoute;

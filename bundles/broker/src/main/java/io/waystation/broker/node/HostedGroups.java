@@ -1,6 +1,6 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.DelayLevels;
 import io.waystation.broker.replica.PlacementStore;

@@ -1,7 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.spi.env.NodeClock;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.ReplicaControl;
+import io.waystation.broker.group.lifecycle.ReplicaControl;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineDirectory;

@@ -1,7 +1,7 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.RetentionListener;
-import io.waystation.broker.group.TrimSummary;
+import io.waystation.broker.group.retention.RetentionListener;
+import io.waystation.broker.group.retention.TrimSummary;
 import io.waystation.spi.GroupName;
 
 import org.slf4j.Logger;

@@ -2,9 +2,9 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.floating.FloatingEndpoint;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.spi.Term;
 import io.waystation.spi.env.NodeClock;

@@ -1,12 +1,12 @@
 package io.waystation.broker.remoting;
 
 import io.waystation.broker.acl.SeenClients;
-import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.spi.cluster.ClusterFeatures;

@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting;
 
-import io.waystation.broker.group.GroupSetup.Pending;
-import io.waystation.broker.group.GroupSetup.Retention;
-import io.waystation.broker.group.GroupSetup.Topics;
+import io.waystation.broker.group.config.GroupSetup.Pending;
+import io.waystation.broker.group.config.GroupSetup.Retention;
+import io.waystation.broker.group.config.GroupSetup.Topics;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

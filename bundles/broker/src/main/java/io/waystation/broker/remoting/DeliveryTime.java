@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.message.PropertyName;

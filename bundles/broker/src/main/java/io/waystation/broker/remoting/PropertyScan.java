@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting;
 
-import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.group.format.KeyHash;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.wire.message.PropertyName;
 

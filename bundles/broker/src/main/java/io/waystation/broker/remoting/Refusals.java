@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting;
 
-import io.waystation.broker.group.KeyHash;
-import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;

@@ -1,6 +1,6 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.group.LogReplay;
+import io.waystation.broker.group.state.LogReplay;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;

@@ -1,8 +1,8 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.group.DiskUsage;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;

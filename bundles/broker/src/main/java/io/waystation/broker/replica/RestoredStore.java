@@ -1,7 +1,7 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.group.LogReplay;
 import io.waystation.broker.group.retention.TrimHolds;
+import io.waystation.broker.group.state.LogReplay;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;

@@ -1,6 +1,6 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.group.RecordMessages;
+import io.waystation.broker.group.format.RecordMessages;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;

@@ -1,12 +1,12 @@
 package io.waystation.broker.site;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.StateDigest;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.site.SiteEntry;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteState;
+import io.waystation.broker.group.state.GroupView;
+import io.waystation.broker.group.state.StateDigest;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;

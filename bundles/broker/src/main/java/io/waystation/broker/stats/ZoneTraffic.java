@@ -1,7 +1,7 @@
 package io.waystation.broker.stats;
 
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.net.RemotingChannel;
 

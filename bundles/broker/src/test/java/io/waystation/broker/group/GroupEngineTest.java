@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException.Category;

@@ -2,6 +2,24 @@ package io.waystation.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.broker.group.lifecycle.RoleListener;
+import io.waystation.broker.group.lifecycle.StrategyListener;
+import io.waystation.broker.group.metadata.TopicListener;
+import io.waystation.broker.group.pending.PendingListener;
+import io.waystation.broker.group.pending.TransactionCheck;
+import io.waystation.broker.group.pop.PopExpired;
+import io.waystation.broker.group.pop.PopListener;
+import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.retention.RetentionListener;
+import io.waystation.broker.group.retention.TrimSummary;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.memory.StepExecutor;
@@ -33,7 +51,7 @@ import java.util.Set;
  * A group engine on an in-memory store, with an executor and a clock that the test advances
  * manually.
  */
-final class GroupFixture
+public final class GroupFixture
         implements RoleListener,
                 StrategyListener,
                 CommitListener,
@@ -52,31 +70,32 @@ final class GroupFixture
                     4_096,
                     new GroupSetup.Transactions(6_000, 30_000, 2, 3_600_000));
 
-    final StepEnvironment environment = new StepEnvironment();
-    final MemoryGroupStore store;
-    final StepExecutor executor;
-    final GroupEngine engine;
+    public final StepEnvironment environment = new StepEnvironment();
+    public final MemoryGroupStore store;
+    public final StepExecutor executor;
+    public final GroupEngine engine;
 
     /** The engine's events and the outcomes of commands, in order. */
-    final List<String> events = new ArrayList<>();
+    public final List<String> events = new ArrayList<>();
 
     /** If true, expired POP deliveries are moved to the retry or dead-letter topic immediately. */
-    boolean redelivers = true;
+    public boolean redelivers = true;
 
     /** The producer groups that count as connected for transaction checks. */
-    final Set<String> producers = new HashSet<>();
+    public final Set<String> producers = new HashSet<>();
 
-    final List<TransactionCheck> checks = new ArrayList<>();
+    public final List<TransactionCheck> checks = new ArrayList<>();
 
     private @Nullable ReplicaListener listener;
     private final List<TrimSummary> trims = new ArrayList<>();
     private DiskUsage disk = DiskUsage.UNLIMITED;
 
-    GroupFixture() {
+    public GroupFixture() {
         this(new MemoryGroupStore(), true, GroupSetup.Retention.FOREVER);
     }
 
-    GroupFixture(MemoryGroupStore store, boolean createsTopics, GroupSetup.Retention retention) {
+    public GroupFixture(
+            MemoryGroupStore store, boolean createsTopics, GroupSetup.Retention retention) {
         this.store = store;
         this.executor = environment.executor("group", 10_000);
         GroupSetup setup =
@@ -104,7 +123,7 @@ final class GroupFixture
      * Attaches the {@code single} strategy, and captures its listener so that tests can inject
      * events.
      */
-    GroupFixture started() {
+    public GroupFixture started() {
         ReplicationStrategy single = new SingleReplicationStrategy();
         engine.attach(
                 new ReplicationStrategy() {
@@ -124,23 +143,23 @@ final class GroupFixture
         return this;
     }
 
-    ReplicaListener listener() {
+    public ReplicaListener listener() {
         return Objects.requireNonNull(listener);
     }
 
-    void disk(DiskUsage usage) {
+    public void disk(DiskUsage usage) {
         disk = usage;
     }
 
     /** Advances the clock in steps of at most one second, and runs the tasks that become due. */
-    void advanceMs(long ms) {
+    public void advanceMs(long ms) {
         for (long left = ms; left > 0; left -= 1_000) {
             environment.advanceMs(Math.min(left, 1_000));
             executor.run();
         }
     }
 
-    void send(String topic, int queueId, String... bodies) {
+    public void send(String topic, int queueId, String... bodies) {
         List<MessageDraft> drafts = new ArrayList<>();
         for (String body : bodies) {
             drafts.add(draft(body, ""));
@@ -148,7 +167,7 @@ final class GroupFixture
         send(topic, queueId, drafts);
     }
 
-    void send(String topic, int queueId, List<MessageDraft> drafts) {
+    public void send(String topic, int queueId, List<MessageDraft> drafts) {
         engine.send(sendCommand(topic, queueId, drafts));
     }
 
@@ -167,11 +186,11 @@ final class GroupFixture
         };
     }
 
-    static MessageDraft draft(String body, String properties) {
+    public static MessageDraft draft(String body, String properties) {
         return new MessageDraft(bytes(body), bytes(properties));
     }
 
-    Completion completion(String name) {
+    public Completion completion(String name) {
         return new Completion() {
             @Override
             public void committed() {
@@ -185,7 +204,7 @@ final class GroupFixture
         };
     }
 
-    <T> Reply<T> reply(String name) {
+    public <T> Reply<T> reply(String name) {
         return new Reply<>() {
             @Override
             public void done(T result) {
@@ -199,7 +218,7 @@ final class GroupFixture
         };
     }
 
-    Reply<TopicSettings> topicReply() {
+    public Reply<TopicSettings> topicReply() {
         return new Reply<>() {
             @Override
             public void done(TopicSettings result) {
@@ -274,26 +293,26 @@ final class GroupFixture
     }
 
     /** Returns and clears the events recorded since the last call. */
-    List<String> drainEvents() {
+    public List<String> drainEvents() {
         List<String> taken = List.copyOf(events);
         events.clear();
         return taken;
     }
 
-    List<TrimSummary> takeTrimmed() {
+    public List<TrimSummary> takeTrimmed() {
         List<TrimSummary> taken = List.copyOf(trims);
         trims.clear();
         return taken;
     }
 
     /** Returns the bodies of the readable messages in a queue. */
-    List<String> bodies(String topic, int queueId) {
+    public List<String> bodies(String topic, int queueId) {
         return messages(topic, queueId).stream()
                 .map(m -> StandardCharsets.UTF_8.decode(m.body()).toString())
                 .toList();
     }
 
-    List<StoredMessage> messages(String topic, int queueId) {
+    public List<StoredMessage> messages(String topic, int queueId) {
         TopicSettings settings = engine.view().topic(topic);
         if (settings == null) {
             return List.of();

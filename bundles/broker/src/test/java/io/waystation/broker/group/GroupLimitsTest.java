@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.memory.MemoryGroupStore;
 
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.waystation.broker.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.memory.MemoryLog;
 import io.waystation.broker.remoting.BrokerOptions;

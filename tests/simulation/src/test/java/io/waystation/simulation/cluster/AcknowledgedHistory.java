@@ -3,8 +3,8 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.RecordMessages;
+import io.waystation.broker.group.format.RecordMessages;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.BatchRecord;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.replica.RetainedStore;

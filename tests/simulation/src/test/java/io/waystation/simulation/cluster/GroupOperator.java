@@ -2,7 +2,7 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.controller.GroupRecord;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;

@@ -1,6 +1,6 @@
 package io.waystation.simulation.cluster;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupSetup;
-import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.raft.engine.SofaRaftGroups;

@@ -1,6 +1,6 @@
 package io.waystation.simulation.cluster;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.broker.replica.RetainedStores;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;

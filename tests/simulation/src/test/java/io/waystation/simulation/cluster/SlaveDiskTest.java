@@ -2,7 +2,7 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupSetup;
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;

@@ -2,9 +2,9 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.waystation.broker.group.GroupSetup;
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.GroupStatus.Role;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;

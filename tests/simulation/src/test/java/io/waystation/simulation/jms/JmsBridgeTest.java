@@ -15,10 +15,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.simulation.replication.DelayedStrategy;
 import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.store.QueueIndex;

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

@@ -11,7 +11,7 @@ import static io.waystation.simulation.limits.Requests.sendBack;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupSetup;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.node.NodeThreads;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;

@@ -3,8 +3,8 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupSetup;
-import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;

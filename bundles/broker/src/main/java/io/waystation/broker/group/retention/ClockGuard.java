@@ -1,5 +1,6 @@
 package io.waystation.broker.group.retention;
 
+import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.spi.env.NodeClock;
 
 import java.util.concurrent.TimeUnit;

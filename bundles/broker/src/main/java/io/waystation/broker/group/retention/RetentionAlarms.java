@@ -1,6 +1,7 @@
 package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.retention.Unread.Backlog;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;

@@ -1,9 +1,9 @@
 package io.waystation.broker.jms.bridge;
 
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.JmsLog;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.jms.JmsLog;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;

@@ -1,8 +1,8 @@
 package io.waystation.broker.jms.bridge;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.JmsLog;
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;

@@ -1,7 +1,7 @@
 package io.waystation.broker.jms.bridge;
 
-import io.waystation.broker.group.KeyHash;
-import io.waystation.broker.group.MessageDraft;
+import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.jms.JmsAddress;

@@ -1,6 +1,6 @@
 package io.waystation.broker.jms.session;
 
-import io.waystation.broker.group.JmsEntries;
+import io.waystation.broker.group.format.JmsEntries;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;

@@ -1,6 +1,6 @@
 package io.waystation.broker.jms.store;
 
-import io.waystation.broker.group.JmsLog;
+import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.spi.WaystationException;
 import io.waystation.wire.jms.JmsError;
 

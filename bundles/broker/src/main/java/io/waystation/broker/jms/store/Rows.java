@@ -1,8 +1,8 @@
 package io.waystation.broker.jms.store;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.JmsLog;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;

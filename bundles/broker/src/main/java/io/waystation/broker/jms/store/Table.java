@@ -1,6 +1,6 @@
 package io.waystation.broker.jms.store;
 
-import io.waystation.broker.group.JmsEntries;
+import io.waystation.broker.group.format.JmsEntries;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

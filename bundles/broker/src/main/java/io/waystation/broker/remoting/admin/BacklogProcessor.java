@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.consume.OffsetProcessor;
 import io.waystation.broker.remoting.session.ConsumerSession;

@@ -2,7 +2,7 @@ package io.waystation.broker.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Member;

@@ -2,7 +2,7 @@ package io.waystation.broker.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.waystation.broker.group.KeyHash;
+import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.spi.store.MessageFinder;

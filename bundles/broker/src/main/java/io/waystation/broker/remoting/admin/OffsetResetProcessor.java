@@ -1,9 +1,9 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Sessions;

@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.NodeId;

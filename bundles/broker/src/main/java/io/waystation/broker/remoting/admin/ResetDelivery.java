@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.RequestMode;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.RequestMode;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Member;

@@ -1,9 +1,9 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
-import io.waystation.broker.group.RetentionControl;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.broker.group.retention.RetentionStatus;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.wire.RemotingCommand;

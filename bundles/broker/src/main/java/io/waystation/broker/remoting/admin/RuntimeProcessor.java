@@ -1,10 +1,10 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.DiskUsage;
-import io.waystation.broker.group.GroupSetup;
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.StateDigest;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.state.StateDigest;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.Refusals;

@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.TopicConfig;

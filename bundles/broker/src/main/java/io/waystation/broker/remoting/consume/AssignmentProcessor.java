@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.RequestMode;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Member;

@@ -1,9 +1,9 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.broker.group.GroupStatus;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.TopicSettings;
-import io.waystation.broker.group.YoungQueues;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.pop.YoungQueues;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.broker.group.PopCommand;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.pop.PopCommand;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;

@@ -1,13 +1,13 @@
 package io.waystation.broker.remoting.consume;
 
 import io.waystation.broker.filter.MessageFilter;
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.PopCommand;
-import io.waystation.broker.group.PopReceipt;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.pop.PopCommand;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.CompletionBarrier;
 import io.waystation.broker.remoting.Refusals;

@@ -1,13 +1,13 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.broker.group.ConsumerGroupSettings;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.PopExpired;
-import io.waystation.broker.group.PopReceipt;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
-import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.pop.PopExpired;
+import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.RetryDraft;

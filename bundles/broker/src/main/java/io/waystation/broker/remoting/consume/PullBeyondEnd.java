@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Reply;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.remoting.BrokerContext;
 
 import java.util.function.LongConsumer;

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.broker.group.PopExpired;
-import io.waystation.broker.group.PopReceipt;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.pop.PopExpired;
 
 import org.jspecify.annotations.Nullable;
 

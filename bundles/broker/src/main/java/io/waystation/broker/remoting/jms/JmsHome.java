@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting.jms;
 
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.GroupTopology;
 import io.waystation.spi.GroupName;

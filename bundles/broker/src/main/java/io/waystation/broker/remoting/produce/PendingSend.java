@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting.produce;
 
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.stats.Traffic;

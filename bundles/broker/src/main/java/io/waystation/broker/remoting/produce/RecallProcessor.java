@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting.produce;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.KeyHash;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.wire.RemotingCommand;

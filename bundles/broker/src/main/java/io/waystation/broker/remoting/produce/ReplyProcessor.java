@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting.produce;
 
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.Sessions;
 import io.waystation.wire.RemotingCommand;

@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting.produce;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.Refusal.Reason;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.env.NodeClock;

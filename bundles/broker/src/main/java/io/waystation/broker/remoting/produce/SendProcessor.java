@@ -1,10 +1,10 @@
 package io.waystation.broker.remoting.produce;
 
-import io.waystation.broker.group.ConsumerGroupSettings;
-import io.waystation.broker.group.KeyHash;
-import io.waystation.broker.group.MessageDraft;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.SendCommand;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.DeliveryTime;

@@ -1,10 +1,10 @@
 package io.waystation.broker.remoting.resend;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupView;
-import io.waystation.broker.group.KeyHash;
-import io.waystation.broker.group.Refusal;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.store.MessageSink;

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.session;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.TopicSettings;
+import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.spi.env.NodeClock;
 
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.session;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.ResetLog;
+import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.spi.env.NodeClock;
 
 import org.jspecify.annotations.Nullable;

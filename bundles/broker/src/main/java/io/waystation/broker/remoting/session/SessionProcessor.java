@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.session;
 
 import io.waystation.broker.filter.MessageFilter;
-import io.waystation.broker.group.Names;
+import io.waystation.broker.group.format.Names;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;

@@ -1,10 +1,10 @@
 package io.waystation.broker.remoting.session;
 
-import io.waystation.broker.group.Completion;
-import io.waystation.broker.group.ConsumerGroupSettings;
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.Names;
-import io.waystation.broker.group.Refusal;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.ConsumerGroupSettings;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.RemotingCommand;

@@ -1,6 +1,6 @@
 package io.waystation.broker.replica.verify;
 
-import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package io.waystation.broker.replica.verify;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.GroupStatus;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.replica.Rebuilds;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.verify.DigestMessage.Request;

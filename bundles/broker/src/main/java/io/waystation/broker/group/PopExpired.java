@@ -1,9 +1,0 @@
-package io.waystation.broker.group;
-
-/**
- * A POP delivery that was not acknowledged in time.
- *
- * @param isAttempt whether the expiry counts as a failed delivery attempt
- * @param isDead whether the message must not be redelivered; if false, its retry count decides
- */
-public record PopExpired(PopReceipt receipt, boolean isAttempt, boolean isDead) {}

@@ -1,0 +1,484 @@
+package io.waystation.broker.group.batch;
+
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Refusal.Reason;
+import io.waystation.broker.group.site.MasterReplica;
+import io.waystation.broker.group.state.Overlay;
+import io.waystation.spi.Check;
+import io.waystation.spi.Term;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.replication.Replica;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The master's write path into the log. It holds the open batch, which accepts new entries, and the
+ * proposed batches that are not committed yet, each with its waiting completions. A batch collects
+ * the commands that were queued on the executor while the previous batch was written (group
+ * commit). Confined to the group's executor.
+ */
+public final class BatchPipeline {
+    private static final int BUILDER_BYTES = 256 << 10;
+
+    /** The open batch is sealed before it grows beyond this; a single command may be larger. */
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+
+    private static final int EMPTY_LENGTH = BatchRecord.HEADER_LENGTH;
+    private static final int UNCOMMITTED_BYTES_MAX = 64 << 20;
+    private static final int UNCOMMITTED_BATCHES_MAX = 1024;
+
+    /**
+     * Once this many batches await their response, an open batch smaller than {@link #SMALL_BYTES}
+     * is not proposed until one of them completes.
+     */
+    private static final int SMALL_BATCHES_MAX = 2;
+
+    private static final int SMALL_BYTES = 64 << 10;
+
+    /** How long a batch that no caller waits for stays open to collect more entries. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** How often a batch that waits for a hand-over checks whether that has failed. */
+    private static final long HAND_OVER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final SerialExecutor executor;
+    private final NodeClock clock;
+    private final Overlay overlay;
+    private final BatchedOffsets offsets;
+    private final Consumer<WaystationException> onFailure;
+    private final BooleanSupplier isDiskFull;
+    private final BooleanSupplier isHandingOver;
+    private final BatchBuilder builder = new BatchBuilder(BUILDER_BYTES);
+    private final ArrayDeque<Uncommitted> uncommitted = new ArrayDeque<>();
+    private List<Completion> waitingCompletions = new ArrayList<>();
+    private @Nullable Replica replica;
+    private Term term = Term.NONE;
+    private boolean isOpen;
+
+    /** True if the open batch is to be proposed as soon as possible, without lingering. */
+    private boolean isUrgent;
+
+    /** True if the open batch is delayed by the throttle of a DR link or by a hand-over. */
+    private boolean isDelayed;
+
+    /** True if the replica accepted the most recent proposal. */
+    private boolean isLastProposalAccepted = true;
+
+    private long batchNumber;
+    private long endPosition;
+    private long lastTimeMs;
+    private long uncommittedBytes;
+
+    /** The number of uncommitted batches whose senders still await a response. */
+    private int awaitingResponse;
+
+    private volatile int uncommittedCount;
+
+    /** A proposed batch, with the queues that it writes messages to. */
+    private static final class Uncommitted {
+        final long position;
+        final int length;
+        final long[] queues;
+        List<Completion> waitingCompletions;
+        boolean isResponded;
+
+        Uncommitted(BatchRecord record, long[] queues, List<Completion> waitingCompletions) {
+            this.position = record.position();
+            this.length = record.length();
+            this.queues = queues;
+            this.waitingCompletions = waitingCompletions;
+        }
+
+        /** Completes all remaining completions of this batch. */
+        void commit() {
+            for (int i = 0; i < waitingCompletions.size(); i++) {
+                waitingCompletions.get(i).committed();
+            }
+        }
+
+        /**
+         * Completes the sends that may be acknowledged before the commit. All other completions
+         * keep waiting for the commit.
+         */
+        void acknowledge() {
+            List<Completion> others = new ArrayList<>();
+            List<Completion> all = waitingCompletions;
+            waitingCompletions = others;
+            for (Completion completion : all) {
+                if (!completion.needsCommit()) {
+                    completion.committed();
+                } else {
+                    others.add(completion);
+                }
+            }
+        }
+    }
+
+    /**
+     * Creates a pipeline that accepts entries after {@link #start}.
+     *
+     * @param onFailure called when the replica fails fatally
+     * @param isDiskFull returns whether a rejected proposal is due to a full disk
+     * @param isHandingOver returns whether the open batch must wait, so that the successor gets the
+     *     whole log
+     */
+    public BatchPipeline(
+            SerialExecutor executor,
+            NodeClock clock,
+            Overlay overlay,
+            BatchedOffsets offsets,
+            Consumer<WaystationException> onFailure,
+            BooleanSupplier isDiskFull,
+            BooleanSupplier isHandingOver) {
+        this.executor = executor;
+        this.clock = clock;
+        this.overlay = overlay;
+        this.offsets = offsets;
+        this.onFailure = onFailure;
+        this.isDiskFull = isDiskFull;
+        this.isHandingOver = isHandingOver;
+    }
+
+    /**
+     * Starts accepting entries when this node becomes master.
+     *
+     * @param position the end position of the log
+     * @param timeMs the store time of the last record
+     */
+    public void start(Replica master, Term newTerm, long position, long timeMs) {
+        Check.that(uncommitted.isEmpty() && !isOpen, "became master with batches in flight");
+        replica = master;
+        term = newTerm;
+        endPosition = position;
+        lastTimeMs = timeMs;
+    }
+
+    /**
+     * Stops accepting entries when mastership ends. Completions of the open batch are refused with
+     * the given refusal, and those of proposed batches with {@code IN_DOUBT}.
+     */
+    public void stop(Refusal refusal) {
+        replica = null;
+        isOpen = false;
+        List<Completion> inFlight = new ArrayList<>();
+        uncommitted.forEach(batch -> inFlight.addAll(batch.waitingCompletions));
+        List<Completion> refused = waitingCompletions;
+        uncommitted.clear();
+        uncommittedCount = 0;
+        uncommittedBytes = 0;
+        awaitingResponse = 0;
+        waitingCompletions = new ArrayList<>();
+        offsets.clear();
+        Refusal inDoubt = refusal.inDoubt();
+        inFlight.forEach(completion -> completion.refused(inDoubt));
+        refused.forEach(completion -> completion.refused(refusal));
+    }
+
+    /**
+     * Returns whether the limit on uncommitted bytes or batches is reached, so that new writes must
+     * wait for a commit.
+     */
+    public boolean isFull() {
+        return uncommittedBytes >= UNCOMMITTED_BYTES_MAX
+                || uncommitted.size() >= UNCOMMITTED_BATCHES_MAX;
+    }
+
+    /**
+     * Returns the open batch and schedules its proposal. If the given number of bytes would exceed
+     * the batch size limit, the current batch is sealed first and a new one is opened.
+     *
+     * @throws WaystationException ({@code RETRY}) if this node is no longer master
+     */
+    public BatchBuilder open(int bytes) {
+        ensureOpen(bytes);
+        scheduleSeal();
+        return builder;
+    }
+
+    /**
+     * Like {@link #open}, but for an entry that no caller waits for. The batch lingers briefly to
+     * collect later entries, so the entry can be lost if the process ends.
+     */
+    public BatchBuilder openLingering(int bytes) {
+        ensureOpen(bytes);
+        if (!isUrgent && builder.entryCount() == 0) {
+            long openedBatch = batchNumber;
+            executor.schedule(LINGER_NS, () -> sealAfterLinger(openedBatch));
+        }
+        return builder;
+    }
+
+    private void scheduleSeal() {
+        if (isUrgent || isDelayed) {
+            return;
+        }
+        long delayNs = replica instanceof MasterReplica master ? master.delayNs() : 0;
+        if (delayNs > 0) {
+            delay(delayNs);
+        } else {
+            isUrgent = true;
+            executor.execute(this::sealUnlessItMayGrow);
+        }
+    }
+
+    private void delay(long delayNs) {
+        long delayedBatch = batchNumber;
+        isUrgent = false;
+        isDelayed = true;
+        executor.schedule(delayNs, () -> endDelay(delayedBatch));
+    }
+
+    private void endDelay(long delayedBatch) {
+        if (batchNumber == delayedBatch) {
+            isUrgent = true;
+            sealUnlessItMayGrow();
+        }
+    }
+
+    private void ensureOpen(int bytes) {
+        if (isOpen && openLength() + bytes > BATCH_BYTES_MAX && openLength() > EMPTY_LENGTH) {
+            seal();
+        }
+        if (replica == null) {
+            throw new WaystationException(Category.RETRY, "The group has just lost its master");
+        }
+        if (!isOpen) {
+            lastTimeMs = Math.max(lastTimeMs, clock.wallMs());
+            long epochId = replica instanceof MasterReplica master ? master.epochId() : 0;
+            builder.begin(endPosition, lastTimeMs, epochId);
+            isOpen = true;
+            isUrgent = false;
+            isDelayed = false;
+            batchNumber++;
+        }
+    }
+
+    /**
+     * Returns whether the replica accepted the most recent proposal. If so, an entry that no caller
+     * waits for is likely to reach the log.
+     */
+    public boolean isLastProposalAccepted() {
+        return isLastProposalAccepted;
+    }
+
+    /**
+     * Discards the open batch after an unexpected exception, rolls back its overlay changes and
+     * refuses its completions.
+     */
+    public void abandon(Refusal refusal) {
+        if (!isOpen) {
+            return;
+        }
+        isOpen = false;
+        offsets.clear();
+        overlay.undoBatch(endPosition, overlay.finishBatch());
+        List<Completion> refused = waitingCompletions;
+        waitingCompletions = new ArrayList<>();
+        refused.forEach(completion -> completion.refused(refusal));
+    }
+
+    /** Returns the sequence number of the most recently opened batch. */
+    public long batchNumber() {
+        return batchNumber;
+    }
+
+    /** Registers a completion with the open batch. */
+    public void complete(Completion completion) {
+        Check.that(isOpen, "no batch is open");
+        waitingCompletions.add(completion);
+    }
+
+    /**
+     * Registers a completion that runs once everything written so far is committed. It runs
+     * immediately if no batch is open or in flight.
+     */
+    public void completeAfterCommit(Completion completion) {
+        if (isOpen) {
+            waitingCompletions.add(completion);
+            scheduleSeal();
+        } else if (!uncommitted.isEmpty()) {
+            uncommitted.getLast().waitingCompletions.add(completion);
+        } else {
+            completion.committed();
+        }
+    }
+
+    /** Closes the open batch, if there is one, and proposes it unless it is empty. */
+    public void seal() {
+        if (!isOpen) {
+            return;
+        }
+        offsets.write(builder, overlay);
+        isOpen = false;
+        List<Completion> completions = waitingCompletions;
+        waitingCompletions = new ArrayList<>(Math.max(8, completions.size()));
+        if (builder.entryCount() == 0) {
+            overlay.finishBatch();
+            completeAfterInFlight(completions);
+            return;
+        }
+        propose(builder.finish(), completions);
+    }
+
+    /**
+     * Completes the batch of a record that has just been applied.
+     *
+     * @param responseRunner runs the task that completes the batch's waiting commands
+     * @return the queues that the record wrote to, or null if this pipeline did not propose it
+     */
+    public long @Nullable [] applied(BatchRecord record, Consumer<Runnable> responseRunner) {
+        Uncommitted first = uncommitted.peekFirst();
+        if (first == null || first.position != record.position()) {
+            return null;
+        }
+        uncommitted.removeFirst();
+        markResponded(first);
+        uncommittedCount = uncommitted.size();
+        uncommittedBytes -= first.length;
+        if (!first.waitingCompletions.isEmpty()) {
+            responseRunner.accept(first::commit);
+        }
+        sealUnlessItMayGrow();
+        return first.queues;
+    }
+
+    /**
+     * Acknowledges, before the commit, the sends of all records that end at or before the given
+     * position.
+     *
+     * @param responseRunner runs the task that completes those sends
+     */
+    public void acknowledged(long position, Consumer<Runnable> responseRunner) {
+        for (Uncommitted batch : uncommitted) {
+            if (batch.position + batch.length > position) {
+                break;
+            }
+            if (markResponded(batch)) {
+                responseRunner.accept(batch::acknowledge);
+            }
+        }
+        sealUnlessItMayGrow();
+    }
+
+    /**
+     * Marks a batch as no longer awaiting the response to its sends.
+     *
+     * @return false if the batch was already marked
+     */
+    private boolean markResponded(Uncommitted batch) {
+        boolean wasAwaiting = !batch.isResponded;
+        batch.isResponded = true;
+        awaitingResponse -= wasAwaiting ? 1 : 0;
+        return wasAwaiting;
+    }
+
+    /**
+     * Refuses the completions of all proposed batches. The batches stay in flight and are applied
+     * if they commit. The open batch is proposed without waiting for them.
+     */
+    public void failInFlight(Refusal refusal) {
+        List<Completion> refused = new ArrayList<>();
+        for (Uncommitted batch : uncommitted) {
+            markResponded(batch);
+            refused.addAll(batch.waitingCompletions);
+            batch.waitingCompletions = new ArrayList<>();
+        }
+        refused.forEach(completion -> completion.refused(refusal));
+        seal();
+    }
+
+    /** Returns the number of batches that are proposed but not committed. Thread-safe. */
+    public int uncommittedBatches() {
+        return uncommittedCount;
+    }
+
+    /** Returns whether no batch is open or in flight. */
+    public boolean isIdle() {
+        return !isOpen && uncommitted.isEmpty();
+    }
+
+    private int openLength() {
+        return builder.length() + offsets.length();
+    }
+
+    private void sealAfterLinger(long openedBatch) {
+        if (batchNumber == openedBatch) {
+            scheduleSeal();
+        }
+    }
+
+    private void sealUnlessItMayGrow() {
+        boolean mayGrow =
+                !isUrgent || (awaitingResponse >= SMALL_BATCHES_MAX && openLength() < SMALL_BYTES);
+        if (!isOpen || mayGrow) {
+            return;
+        }
+        if (isHandingOver.getAsBoolean()) {
+            delay(HAND_OVER_POLL_NS);
+        } else {
+            seal();
+        }
+    }
+
+    private void propose(BatchRecord record, List<Completion> completions) {
+        Replica master = replica;
+        if (master == null) {
+            throw new IllegalStateException("an open batch without a replica");
+        }
+        uncommitted.addLast(new Uncommitted(record, overlay.finishBatch(), completions));
+        uncommittedCount = uncommitted.size();
+        uncommittedBytes += record.length();
+        awaitingResponse++;
+        try {
+            master.propose(term, record);
+            isLastProposalAccepted = true;
+            endPosition = record.endPosition();
+        } catch (WaystationException e) {
+            proposalFailed(record, completions, e);
+        } catch (RuntimeException e) {
+            proposalFailed(
+                    record,
+                    completions,
+                    new WaystationException(
+                            Category.FATAL, "The replication strategy failed: " + e, e));
+        }
+    }
+
+    private void proposalFailed(
+            BatchRecord record, List<Completion> completions, WaystationException cause) {
+        if (cause.category() != Category.RETRY) {
+            onFailure.accept(cause);
+            return;
+        }
+        isLastProposalAccepted = false;
+        Uncommitted last = uncommitted.removeLast();
+        markResponded(last);
+        uncommittedCount = uncommitted.size();
+        uncommittedBytes -= last.length;
+        overlay.undoBatch(record.position(), last.queues);
+        Reason reason = isDiskFull.getAsBoolean() ? Reason.DISK_FULL : Reason.BUSY;
+        Refusal refusal = new Refusal(reason, String.valueOf(cause.getMessage()));
+        completions.forEach(completion -> completion.refused(refusal));
+    }
+
+    private void completeAfterInFlight(List<Completion> completions) {
+        if (uncommitted.isEmpty()) {
+            completions.forEach(Completion::committed);
+        } else {
+            uncommitted.getLast().waitingCompletions.addAll(completions);
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package io.waystation.broker.group.command;
+
+import java.util.function.Consumer;
+
+/** Runs commands on the group's executor while this node is master. Thread-safe. */
+public interface CommandDispatcher {
+
+    /**
+     * Queues a command for execution. The command may be refused immediately or when it is
+     * dequeued.
+     *
+     * @param refused called if the command is refused or throws
+     */
+    void post(Runnable command, Consumer<Refusal> refused);
+}

@@ -1,0 +1,168 @@
+package io.waystation.broker.group.config;
+
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.access.SystemGroups;
+import io.waystation.spi.log.MessageLimits;
+import io.waystation.spi.replication.GroupOptions;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The configuration of a group engine.
+ *
+ * @param members all nodes that host a replica of the group, including this one
+ * @param fsyncs whether the store fsyncs data before reporting it as durable
+ * @param cluster the cluster name that clients and tools see; stored as a property of every message
+ * @param storeHost the address written into every message: IPv4 (4 bytes) or IPv6 (16), then the
+ *     port as int32
+ * @param disk supplies the disk usage; called on the group's executor about once a second, so it
+ *     must return quickly
+ */
+public record GroupSetup(
+        GroupName group,
+        NodeId node,
+        List<NodeId> members,
+        boolean fsyncs,
+        String cluster,
+        ByteBuffer storeHost,
+        Topics topics,
+        Retention retention,
+        Pending pending,
+        Supplier<DiskUsage> disk) {
+
+    /**
+     * The rules for automatic creation and the message size limit.
+     *
+     * @param createsTopics whether a send to a missing topic creates it
+     * @param queues the maximum number of queues of such a topic, 1 to {@link
+     *     TopicSettings#QUEUES_MAX}
+     * @param createsGroups whether a consumer group is created automatically for its first member
+     * @param bodyBytesMax the maximum body size of a message or a batch
+     */
+    public record Topics(
+            boolean createsTopics, int queues, boolean createsGroups, int bodyBytesMax) {
+
+        /** Uses the defaults for consumer groups and message size. */
+        public Topics(boolean createsTopics, int queues) {
+            this(createsTopics, queues, true, MessageLimits.BODY_BYTES_DEFAULT);
+        }
+
+        /**
+         * Returns the refusal for a consumer group that does not exist, or null if the group may be
+         * created automatically.
+         */
+        public @Nullable Refusal refusalOfUnknown(String group) {
+            return createsGroups || SystemGroups.contains(group)
+                    ? null
+                    : new Refusal(
+                            Refusal.Reason.GROUP_UNKNOWN,
+                            "consumer group "
+                                    + Names.printable(group)
+                                    + " does not exist and broker.autoCreateGroup is false; create"
+                                    + " it with 'waystation group create'");
+        }
+    }
+
+    /**
+     * The retention policy.
+     *
+     * @param ageMsMax the age after which messages are deleted; 0 for no limit
+     * @param bytesMax the log size above which the oldest messages are deleted; 0 for no limit
+     * @param diskPercentMax the disk usage above which the oldest messages are deleted, if that can
+     *     free enough space; 100 for no limit, or {@link #CONSUMED_ONLY}
+     */
+    public record Retention(long ageMsMax, long bytesMax, int diskPercentMax) {
+        /** The default for {@code diskPercentMax}: disk pressure deletes only consumed messages. */
+        public static final int CONSUMED_ONLY = 0;
+
+        public static final Retention FOREVER = new Retention(0, 0, 100);
+
+        private static final int CONSUMED_DISK_PERCENT = 85;
+
+        public boolean deletesUnreadForSpace() {
+            return diskPercentMax != CONSUMED_ONLY && diskPercentMax < 100;
+        }
+
+        /** Returns the disk use in percent beyond which messages are deleted. */
+        public int diskPercent() {
+            return diskPercentMax == CONSUMED_ONLY ? CONSUMED_DISK_PERCENT : diskPercentMax;
+        }
+
+        /**
+         * Returns the age and size limits under their option names in the configuration document.
+         * The disk limit has no such option.
+         */
+        public Map<String, String> asMap() {
+            return Map.of(
+                    GroupOptions.RETENTION_HOURS,
+                    Long.toString(TimeUnit.MILLISECONDS.toHours(ageMsMax)),
+                    GroupOptions.RETENTION_BYTES,
+                    Long.toString(bytesMax));
+        }
+
+        /**
+         * Returns this policy with the limits that the group's options override.
+         *
+         * @param options the group options by name; those unrelated to retention are ignored
+         */
+        public Retention with(Map<String, String> options) {
+            String hours = options.get(GroupOptions.RETENTION_HOURS);
+            String bytes = options.get(GroupOptions.RETENTION_BYTES);
+            return new Retention(
+                    hours == null ? ageMsMax : TimeUnit.HOURS.toMillis(Long.parseLong(hours)),
+                    bytes == null ? bytesMax : Long.parseLong(bytes),
+                    diskPercentMax);
+        }
+
+        /**
+         * Returns this policy with only its disk limit. It applies while the group's options are
+         * unknown, since they may extend the age and size limits.
+         */
+        public Retention diskLimitOnly() {
+            return new Retention(0, 0, diskPercentMax);
+        }
+    }
+
+    /**
+     * The settings for scheduled and half messages.
+     *
+     * @param levelsMs the delay of each delay level, starting with level 1; ascending
+     * @param delayMsMax the maximum delay of a scheduled message
+     * @param copiedBytesMax the maximum total size of the pending messages that are copied out of
+     *     the trimmed log; the log is not trimmed further if that would exceed the limit
+     */
+    public record Pending(
+            List<Long> levelsMs, long delayMsMax, long copiedBytesMax, Transactions transactions) {
+
+        /**
+         * Returns the delay of a delay level. Levels above the highest one use the highest level's
+         * delay.
+         */
+        public long levelMs(int level) {
+            return levelsMs.get(Math.min(level, levelsMs.size()) - 1);
+        }
+    }
+
+    /**
+     * The schedule of transaction checks.
+     *
+     * @param timeoutMs the delay before the first check
+     * @param intervalMs the delay between two checks
+     * @param checksMax the maximum number of checks, after which the message moves to {@link
+     *     Names#DISCARDED_HALF_TOPIC}
+     * @param ageMsMax the age after which a half message moves to that topic even if no producer
+     *     could be checked
+     */
+    public record Transactions(long timeoutMs, long intervalMs, int checksMax, long ageMsMax) {}
+}

@@ -1,0 +1,5 @@
+/** The configuration of a group engine. */
+@NullMarked
+package io.waystation.broker.group.config;
+
+import org.jspecify.annotations.NullMarked;

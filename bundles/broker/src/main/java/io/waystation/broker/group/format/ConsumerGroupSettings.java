@@ -1,0 +1,35 @@
+package io.waystation.broker.group.format;
+
+/**
+ * The settings of a consumer group, as stored in the log. The fields are those that RocketMQ's
+ * tools show and set.
+ *
+ * @param isEnabled whether the group may consume
+ * @param isFromMinEnabled stored and returned to tools, but otherwise unused
+ * @param mayBroadcast whether the group may consume in broadcasting mode
+ * @param isOrderly stored and returned to tools, but otherwise unused
+ * @param retryQueues the number of queues of its retry topic, 1 to {@link TopicSettings#QUEUES_MAX}
+ * @param retriesMax how often a message is retried before it moves to the dead-letter topic
+ * @param notifiesChanges whether members are notified of membership changes
+ * @param consumeTimeoutMinutes stored and returned to tools, but otherwise unused
+ * @param systemFlag stored and returned to tools, but otherwise unused
+ */
+public record ConsumerGroupSettings(
+        String name,
+        boolean isEnabled,
+        boolean isFromMinEnabled,
+        boolean mayBroadcast,
+        boolean isOrderly,
+        int retryQueues,
+        int retriesMax,
+        boolean notifiesChanges,
+        int consumeTimeoutMinutes,
+        int systemFlag) {
+
+    /**
+     * Returns the settings of a consumer group that is created automatically for its first member.
+     */
+    public static ConsumerGroupSettings defaults(String name) {
+        return new ConsumerGroupSettings(name, true, true, true, false, 1, 16, true, 15, 0);
+    }
+}

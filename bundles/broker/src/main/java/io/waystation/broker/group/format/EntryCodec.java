@@ -1,0 +1,165 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.Check;
+import io.waystation.spi.Term;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Encodes and decodes the bodies of the broker's log entries; part of the disk format. Settings
+ * have the same encoding in the state table.
+ *
+ * <pre>
+ * TOPIC           int8 version, int8 flags (1 deleted, 2 ordered), int32 number, read queues, write
+ *                 queues, permissions, system flag, text name
+ * CONSUMER_GROUP  int8 version, int8 flags (1 deleted, 2 enabled, 4 from min, 8 may broadcast,
+ *                 16 orderly, 32 notifies changes), int32 retry queues, retries max, consume
+ *                 timeout, system flag, text name
+ * CONSUMER_OFFSETS  once or more: text group, int32 n, n times int64 queue, int64 offset (-1 none)
+ * OFFSET_RESET    text group, then once or more: int64 queue, int64 offset (-1 adopted)
+ * QUEUE_LOCK      text group, text owner (empty: unlocked), int32 n, n times int64 queue
+ * TRIM            int64 position
+ * STRATEGY        int64 ending epoch, int8 1 if the next strategy is self-electing, text its name
+ * POP_...         see {@link PopCodec}
+ * TIMER, HALF     see {@link PendingMessage}
+ * TIMER_END, HALF_END  int64 due, int64 position of the TIMER or HALF
+ * HALF_CHECK      int64 due, int64 position of the HALF, int64 new due, int64 checks so far,
+ *                 int32 length of the HALF's body
+ * text            int16 length, UTF-8
+ * </pre>
+ */
+public final class EntryCodec {
+    /** The format version of all entry kinds listed in the class comment. */
+    public static final int VERSION = 1;
+
+    /** Maximum encoded length of topic or consumer group settings, excluding the name. */
+    public static final int SETTINGS_LENGTH_MAX = 64;
+
+    private static final int DELETED = 1;
+    private static final int ORDERED = 2;
+    private static final int ENABLED = 2;
+    private static final int FROM_MIN = 4;
+    private static final int MAY_BROADCAST = 8;
+    private static final int ORDERLY = 16;
+    private static final int NOTIFIES = 32;
+
+    private EntryCodec() {}
+
+    public static void putBarrier(ByteBuffer out, Term epoch, String next, boolean isSelfElected) {
+        out.putLong(epoch.value()).put((byte) (isSelfElected ? 1 : 0));
+        putText(out, next);
+    }
+
+    public static StrategyBarrier barrier(long position, ByteBuffer in) {
+        Term epoch = new Term(in.getLong());
+        boolean isSelfElected = in.get() != 0;
+        return new StrategyBarrier(epoch, position, text(in), isSelfElected);
+    }
+
+    public static void putTopic(ByteBuffer out, TopicSettings topic, boolean isDeleted) {
+        out.put((byte) VERSION)
+                .put((byte) ((isDeleted ? DELETED : 0) | (topic.isOrdered() ? ORDERED : 0)))
+                .putInt(topic.number())
+                .putInt(topic.readQueues())
+                .putInt(topic.writeQueues())
+                .putInt(topic.permissions())
+                .putInt(topic.systemFlag());
+        putText(out, topic.name());
+    }
+
+    /**
+     * Reads the settings of a topic, even a deleted one; {@link #isDeleted} reports whether it is
+     * deleted.
+     */
+    public static TopicSettings topic(ByteBuffer in) {
+        int flags = flags(in, "topic");
+        int number = in.getInt();
+        int readQueues = in.getInt();
+        int writeQueues = in.getInt();
+        int permissions = in.getInt();
+        int systemFlag = in.getInt();
+        return new TopicSettings(
+                text(in),
+                number,
+                readQueues,
+                writeQueues,
+                permissions,
+                systemFlag,
+                (flags & ORDERED) != 0);
+    }
+
+    public static void putGroup(ByteBuffer out, ConsumerGroupSettings group, boolean isDeleted) {
+        int flags =
+                (isDeleted ? DELETED : 0)
+                        | (group.isEnabled() ? ENABLED : 0)
+                        | (group.isFromMinEnabled() ? FROM_MIN : 0)
+                        | (group.mayBroadcast() ? MAY_BROADCAST : 0)
+                        | (group.isOrderly() ? ORDERLY : 0)
+                        | (group.notifiesChanges() ? NOTIFIES : 0);
+        out.put((byte) VERSION)
+                .put((byte) flags)
+                .putInt(group.retryQueues())
+                .putInt(group.retriesMax())
+                .putInt(group.consumeTimeoutMinutes())
+                .putInt(group.systemFlag());
+        putText(out, group.name());
+    }
+
+    /** Reads the settings of a consumer group, even a deleted one. */
+    public static ConsumerGroupSettings group(ByteBuffer in) {
+        int flags = flags(in, "consumer group");
+        int retryQueues = in.getInt();
+        int retriesMax = in.getInt();
+        int consumeTimeout = in.getInt();
+        int systemFlag = in.getInt();
+        return new ConsumerGroupSettings(
+                text(in),
+                (flags & ENABLED) != 0,
+                (flags & FROM_MIN) != 0,
+                (flags & MAY_BROADCAST) != 0,
+                (flags & ORDERLY) != 0,
+                retryQueues,
+                retriesMax,
+                (flags & NOTIFIES) != 0,
+                consumeTimeout,
+                systemFlag);
+    }
+
+    /**
+     * Returns whether the topic or consumer group encoded at the buffer's position is marked as
+     * deleted.
+     */
+    public static boolean isDeleted(ByteBuffer settings) {
+        return (settings.get(settings.position() + 1) & DELETED) != 0;
+    }
+
+    public static int textLength(String text) {
+        return Short.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    public static void putText(ByteBuffer out, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        Check.that(bytes.length <= Short.MAX_VALUE, "text of %s bytes", bytes.length);
+        out.putShort((short) bytes.length).put(bytes);
+    }
+
+    public static String text(ByteBuffer in) {
+        byte[] bytes = new byte[in.getShort()];
+        in.get(bytes);
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private static int flags(ByteBuffer in, String what) {
+        int version = in.get();
+        Check.that(version == VERSION, "%s of version %s", what, version);
+        return in.get();
+    }
+
+    /** Copies the remaining bytes of an entry body without moving its position. */
+    public static byte[] bytes(ByteBuffer body) {
+        byte[] bytes = new byte[body.remaining()];
+        body.get(body.position(), bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,193 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.log.MessageEntry;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A view of the body of a {@code TIMER} or {@code HALF} entry, which holds a scheduled or half
+ * message. Not thread-safe. The layout is part of the disk format:
+ *
+ * <pre>
+ *  0 int64  due time of the delivery or of the first transaction check, in ms since 1970
+ *  8 int64  immunity in ms; -1 if there is none, and always in a TIMER
+ * 16 text   producer group of a HALF; empty in a TIMER
+ * ...       the message for its topic and queue, laid out as in {@link MessageEntry}; offset 0
+ * </pre>
+ */
+public final class PendingMessage {
+    private static final int IMMUNITY_AT = Long.BYTES;
+    private static final int TEXT_AT = 2 * Long.BYTES;
+    private static final int TAGS_AT = 2 * Long.BYTES;
+    private static final int KEY_COUNT_AT = TAGS_AT + Integer.BYTES;
+    private static final int KEYS_AT = KEY_COUNT_AT + Integer.BYTES;
+
+    private static final int LONG_TOPIC_MAGIC = 0xDAA320AB;
+    private static final char NAME_END = 1;
+    private static final char VALUE_END = 2;
+    private static final int HOST_V4 = 8;
+    private static final int HOST_V6 = 20;
+
+    private final ByteBuffer body;
+
+    /** Index in {@link #body} at which the embedded message entry starts. */
+    private final int entryAt;
+
+    /**
+     * Wraps an entry body.
+     *
+     * @param body read from its position to its limit, neither of which is changed
+     */
+    public PendingMessage(ByteBuffer body) {
+        this.body = body.slice();
+        entryAt = TEXT_AT + Short.BYTES + this.body.getShort(TEXT_AT);
+    }
+
+    /** Returns the length of the fields that precede the message. */
+    public static int prefixLength(String producerGroup) {
+        return TEXT_AT + EntryCodec.textLength(producerGroup);
+    }
+
+    public static void putPrefix(
+            ByteBuffer out, long dueMs, long immunityMs, String producerGroup) {
+        out.putLong(dueMs).putLong(immunityMs);
+        EntryCodec.putText(out, producerGroup);
+    }
+
+    public long dueMs() {
+        return body.getLong(0);
+    }
+
+    public long immunityMs() {
+        return body.getLong(IMMUNITY_AT);
+    }
+
+    public String producerGroup() {
+        return EntryCodec.text(body.duplicate().position(TEXT_AT));
+    }
+
+    /** Returns the hash of the message's first key, or 0 if it has no keys. */
+    public long firstKey() {
+        return keyCount() == 0 ? 0 : body.getLong(entryAt + KEYS_AT);
+    }
+
+    private int keyCount() {
+        return body.getShort(entryAt + KEY_COUNT_AT);
+    }
+
+    /** Returns the length of the entire entry body. */
+    public int length() {
+        return body.limit();
+    }
+
+    /** Returns the message in its stored format. It has no queue offset yet. */
+    public ByteBuffer message() {
+        int at = messageAt();
+        return body.slice(at, body.limit() - at);
+    }
+
+    private int messageAt() {
+        return entryAt + MessageEntry.prefixLength(keyCount());
+    }
+
+    /** Decodes the message into its destination and a draft for delivery. */
+    public Content content() {
+        long[] keys = new long[keyCount()];
+        body.slice(entryAt + KEYS_AT, keys.length * Long.BYTES).asLongBuffer().get(keys);
+        return new Decoder(message()).content(body.getInt(entryAt + TAGS_AT), keys);
+    }
+
+    /**
+     * A decoded pending message.
+     *
+     * @param queueId the queue chosen when the message was sent
+     * @param length the length of the stored message
+     * @param draft the message to deliver, which shares its bytes with the entry body
+     */
+    public record Content(
+            String topic, int queueId, long storeTimeMs, int length, MessageDraft draft) {
+
+        /**
+         * Returns a draft for {@link Names#DISCARDED_HALF_TOPIC}, with the original topic and queue
+         * added as properties if they fit.
+         */
+        public MessageDraft toDiscardedDraft() {
+            byte[] destination =
+                    ("REAL_TOPIC" + NAME_END + topic + VALUE_END)
+                            .concat("REAL_QID" + NAME_END + queueId + VALUE_END)
+                            .getBytes(StandardCharsets.UTF_8);
+            ByteBuffer original = draft.properties();
+            ByteBuffer extended = ByteBuffer.allocate(original.remaining() + destination.length);
+            extended.put(original.duplicate()).put(destination).flip();
+            boolean isTooLong = extended.limit() > Short.MAX_VALUE;
+            return new MessageDraft(draft.body(), isTooLong ? original : extended)
+                    .checked(draft.bodyCrc())
+                    .flagged(draft.flag(), draft.systemFlag())
+                    .born(draft.bornTimeMs(), draft.bornHost())
+                    .reconsumed(draft.reconsumeTimes())
+                    .tagged(draft.tagsHash())
+                    .withCluster(true);
+        }
+    }
+
+    /**
+     * Decodes a stored message field by field. The system flag determines the length of the host
+     * fields.
+     */
+    private static final class Decoder {
+        private final ByteBuffer in;
+
+        Decoder(ByteBuffer message) {
+            in = message;
+        }
+
+        Content content(int tagsHash, long[] keys) {
+            in.position(Integer.BYTES);
+            boolean hasLongTopic = in.getInt() == LONG_TOPIC_MAGIC;
+            int bodyCrc = in.getInt();
+            int queueId = in.getInt();
+            int flag = in.getInt();
+            skip(2 * Long.BYTES);
+            int systemFlag = in.getInt();
+            long bornTimeMs = in.getLong();
+            ByteBuffer bornHost =
+                    take((systemFlag & SystemFlags.BORN_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
+            long storeTimeMs = in.getLong();
+            skip((systemFlag & SystemFlags.STORE_HOST_IPV6) == 0 ? HOST_V4 : HOST_V6);
+            int reconsumeTimes = in.getInt();
+            skip(Long.BYTES);
+            ByteBuffer messageBody = take(in.getInt());
+            ByteBuffer topic = take(hasLongTopic ? in.getShort() : in.get());
+            // Ignore the properties length, because it overflowed in some retry messages that
+            // earlier releases stored.
+            skip(Short.BYTES);
+            ByteBuffer properties = take(in.remaining());
+            MessageDraft draft =
+                    new MessageDraft(messageBody, properties)
+                            .checked(bodyCrc)
+                            .flagged(flag, systemFlag)
+                            .born(bornTimeMs, bornHost)
+                            .reconsumed(reconsumeTimes)
+                            .tagged(tagsHash)
+                            .keyed(keys, keys.length)
+                            .withCluster(true);
+            return new Content(
+                    StandardCharsets.UTF_8.decode(topic).toString(),
+                    queueId,
+                    storeTimeMs,
+                    in.limit(),
+                    draft);
+        }
+
+        private void skip(int bytes) {
+            in.position(in.position() + bytes);
+        }
+
+        private ByteBuffer take(int bytes) {
+            ByteBuffer taken = in.slice(in.position(), bytes);
+            skip(bytes);
+            return taken;
+        }
+    }
+}

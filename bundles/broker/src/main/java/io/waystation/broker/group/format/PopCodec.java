@@ -1,0 +1,162 @@
+package io.waystation.broker.group.format;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Encodes and decodes the bodies of POP entries; part of the disk format.
+ *
+ * <pre>
+ * POP_DELIVERY   text group, int64 pop time, int64 invisible ms, int8 flags (1 ordered), int32 n,
+ *                n times: int64 queue, int64 next offset, int32 m, m times int64 first offset,
+ *                int32 count
+ * POP_SETTLED    text group, int32 n, n times int64 queue, int64 offset
+ * POP_INVISIBLE  text group, int64 queue, int64 offset, int64 pop time, int64 invisible ms,
+ *                int8 1 when the next delivery does not count as an attempt
+ * REQUEST_MODE   text group, text topic, int8 mode (0 pull, 1 POP), int32 shared queues
+ * </pre>
+ */
+public final class PopCodec {
+    /** Maximum length of an entry body, excluding names and lists. */
+    static final int FIXED_LENGTH_MAX = 64;
+
+    private static final int RECEIPT_LENGTH = 2 * Long.BYTES;
+    private static final int RUN_LENGTH = Long.BYTES + Integer.BYTES;
+
+    /** The attributes that all deliveries of one POP response share. */
+    public record DeliveryAttributes(
+            String group, long popTimeMs, long invisibleMs, boolean isOrdered) {}
+
+    /**
+     * The deliveries of one POP response from one queue.
+     *
+     * @param next the first offset that is not delivered yet
+     * @param offsets the offsets of the delivered messages, ascending
+     */
+    public record Part(QueueKey key, long next, List<Long> offsets) {}
+
+    /**
+     * Receives the contents of a {@code POP_DELIVERY} entry. For each queue, {@link #next} is
+     * called after its deliveries.
+     */
+    public interface DeliveryVisitor {
+        void delivery(QueueKey key, long offset, DeliveryAttributes attributes);
+
+        void next(QueueKey key, long next);
+    }
+
+    /** Receives the receipts of a {@code POP_SETTLED} entry. */
+    public interface ReceiptVisitor {
+        void accept(QueueKey key, long offset);
+    }
+
+    private PopCodec() {}
+
+    public static int deliveriesLengthMax(DeliveryAttributes attributes, List<Part> parts) {
+        int length = FIXED_LENGTH_MAX + EntryCodec.textLength(attributes.group);
+        for (Part part : parts) {
+            length += 2 * Long.BYTES + Integer.BYTES + part.offsets.size() * RUN_LENGTH;
+        }
+        return length;
+    }
+
+    public static void putDeliveries(
+            ByteBuffer out, DeliveryAttributes attributes, List<Part> parts) {
+        EntryCodec.putText(out, attributes.group);
+        out.putLong(attributes.popTimeMs)
+                .putLong(attributes.invisibleMs)
+                .put((byte) (attributes.isOrdered ? 1 : 0))
+                .putInt(parts.size());
+        for (Part part : parts) {
+            out.putLong(part.key.queue()).putLong(part.next);
+            putRuns(out, part.offsets);
+        }
+    }
+
+    private static void putRuns(ByteBuffer out, List<Long> offsets) {
+        int countAt = out.position();
+        out.putInt(0);
+        int runs = 0;
+        for (int i = 0; i < offsets.size(); ) {
+            long first = offsets.get(i);
+            int count = 1;
+            while (i + count < offsets.size() && offsets.get(i + count) == first + count) {
+                count++;
+            }
+            out.putLong(first).putInt(count);
+            i += count;
+            runs++;
+        }
+        out.putInt(countAt, runs);
+    }
+
+    public static void readDeliveries(ByteBuffer in, DeliveryVisitor visitor) {
+        String group = EntryCodec.text(in);
+        DeliveryAttributes attributes =
+                new DeliveryAttributes(group, in.getLong(), in.getLong(), in.get() != 0);
+        for (int n = in.getInt(); n > 0; n--) {
+            QueueKey key = new QueueKey(group, in.getLong());
+            long next = in.getLong();
+            for (int runs = in.getInt(); runs > 0; runs--) {
+                long first = in.getLong();
+                int count = in.getInt();
+                for (long offset = first; offset < first + count; offset++) {
+                    visitor.delivery(key, offset, attributes);
+                }
+            }
+            visitor.next(key, next);
+        }
+    }
+
+    public static int receiptsLength(String group, int count) {
+        return EntryCodec.textLength(group) + Integer.BYTES + count * RECEIPT_LENGTH;
+    }
+
+    public static void putReceipts(ByteBuffer out, String group, List<PopReceipt> receipts) {
+        EntryCodec.putText(out, group);
+        out.putInt(receipts.size());
+        receipts.forEach(receipt -> out.putLong(receipt.queue()).putLong(receipt.offset()));
+    }
+
+    public static void readReceipts(ByteBuffer in, ReceiptVisitor visitor) {
+        String group = EntryCodec.text(in);
+        for (int n = in.getInt(); n > 0; n--) {
+            visitor.accept(new QueueKey(group, in.getLong()), in.getLong());
+        }
+    }
+
+    public static int invisibleLength(String group) {
+        return EntryCodec.textLength(group) + FIXED_LENGTH_MAX;
+    }
+
+    public static void putInvisible(ByteBuffer out, PopDelivery delivery) {
+        PopReceipt receipt = delivery.receipt();
+        EntryCodec.putText(out, receipt.group());
+        out.putLong(receipt.queue())
+                .putLong(receipt.offset())
+                .putLong(receipt.popTimeMs())
+                .putLong(delivery.invisibleMs())
+                .put((byte) (delivery.isSuspended() ? 1 : 0));
+    }
+
+    public static PopReceipt receipt(ByteBuffer in) {
+        return new PopReceipt(EntryCodec.text(in), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    public static int modeLength(RequestMode mode) {
+        return EntryCodec.textLength(mode.group())
+                + EntryCodec.textLength(mode.topic())
+                + FIXED_LENGTH_MAX;
+    }
+
+    public static void putMode(ByteBuffer out, RequestMode mode) {
+        EntryCodec.putText(out, mode.group());
+        EntryCodec.putText(out, mode.topic());
+        out.put((byte) (mode.isPop() ? 1 : 0)).putInt(mode.sharedQueues());
+    }
+
+    public static RequestMode mode(ByteBuffer in) {
+        return new RequestMode(
+                EntryCodec.text(in), EntryCodec.text(in), in.get() != 0, in.getInt());
+    }
+}

@@ -1,0 +1,60 @@
+package io.waystation.broker.group.format;
+
+import java.nio.ByteBuffer;
+
+/**
+ * An open POP delivery. The message is invisible to other consumers until the invisible time
+ * expires.
+ *
+ * @param invisibleMs the invisible time, counted from the POP time in the receipt
+ * @param attempts the number of deliveries of the message from this queue; more than 1 only in
+ *     ordered POP
+ * @param isOrdered whether later messages in the queue wait until this delivery is settled
+ * @param isSuspended whether the next delivery does not count as another attempt
+ */
+public record PopDelivery(
+        PopReceipt receipt,
+        long invisibleMs,
+        int attempts,
+        boolean isOrdered,
+        boolean isSuspended) {
+    private static final int ORDERED = 1;
+    private static final int SUSPENDED = 2;
+    private static final int LENGTH = 2 * Long.BYTES + Integer.BYTES + 1;
+
+    /** Creates the delivery of one message of a POP response. */
+    public static PopDelivery of(
+            QueueKey key, long offset, int attempts, PopCodec.DeliveryAttributes attributes) {
+        PopReceipt receipt =
+                new PopReceipt(key.group(), key.queue(), offset, attributes.popTimeMs());
+        return new PopDelivery(
+                receipt, attributes.invisibleMs(), attempts, attributes.isOrdered(), false);
+    }
+
+    /** Returns a copy of this delivery with a new POP time and invisible time. */
+    public PopDelivery renewed(long popTimeMs, long newInvisibleMs, boolean suspends) {
+        PopReceipt next =
+                new PopReceipt(receipt.group(), receipt.queue(), receipt.offset(), popTimeMs);
+        return new PopDelivery(next, newInvisibleMs, attempts, isOrdered, suspends);
+    }
+
+    /** Encodes this delivery for the state table. */
+    public byte[] encode() {
+        return ByteBuffer.allocate(LENGTH)
+                .putLong(receipt.popTimeMs())
+                .putLong(invisibleMs)
+                .putInt(attempts)
+                .put((byte) ((isOrdered ? ORDERED : 0) | (isSuspended ? SUSPENDED : 0)))
+                .array();
+    }
+
+    public static PopDelivery decode(String group, long queue, long offset, byte[] value) {
+        ByteBuffer in = ByteBuffer.wrap(value);
+        PopReceipt receipt = new PopReceipt(group, queue, offset, in.getLong());
+        long invisibleMs = in.getLong();
+        int attempts = in.getInt();
+        int flags = in.get();
+        return new PopDelivery(
+                receipt, invisibleMs, attempts, (flags & ORDERED) != 0, (flags & SUSPENDED) != 0);
+    }
+}

@@ -1,0 +1,183 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.Term;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.log.MessageEntry;
+import io.waystation.spi.replication.KeptMessage;
+import io.waystation.spi.replication.KeptMessage.Kind;
+import io.waystation.spi.store.GroupStore;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Finds the messages in the records of a log tail, applied or not. Not thread-safe. */
+public final class RecordMessages {
+    /** Byte offset of the system flag within a stored message. */
+    private static final int SYSTEM_FLAG_AT = 36;
+
+    private final Set<Long> recalled = new HashSet<>();
+    private final Set<Long> openHalves = new HashSet<>();
+    private final Set<Long> endedBeforeStart = new HashSet<>();
+    private final boolean isEntireLog;
+    private long start = Long.MAX_VALUE;
+
+    /** Creates a reader for a log tail, assuming that the group still has all earlier records. */
+    public RecordMessages() {
+        this(false);
+    }
+
+    private RecordMessages(boolean isEntireLog) {
+        this.isEntireLog = isEntireLog;
+    }
+
+    /**
+     * Creates a reader for the entire log of a retained store. The group may have none of its
+     * records.
+     */
+    public static RecordMessages ofWholeLog() {
+        return new RecordMessages(true);
+    }
+
+    /**
+     * Collects a record's recalls and transactions. Call it for all records of the tail before
+     * reading any of them.
+     */
+    public void survey(BatchRecord record) {
+        start = Math.min(start, record.position());
+        boolean isAfterMessage = false;
+        for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
+            if (entries.kind() == EntryKind.TIMER_END
+                    && !isDelivery(record, entries, isAfterMessage)) {
+                recalled.add(endedPosition(entries));
+            } else if (entries.kind() == EntryKind.HALF) {
+                openHalves.add(entries.position());
+            } else if (entries.kind() == EntryKind.HALF_END) {
+                openHalves.remove(endedPosition(entries));
+            }
+            if (isEntireLog
+                    && (entries.kind() == EntryKind.TIMER_END
+                            || entries.kind() == EntryKind.HALF_END)
+                    && endedPosition(entries) < start) {
+                endedBeforeStart.add(endedPosition(entries));
+            }
+            isAfterMessage = entries.kind() == EntryKind.MESSAGE;
+        }
+    }
+
+    /**
+     * Returns whether a {@code TIMER_END} entry is a delivery rather than a recall. A delivery
+     * directly follows its message, and is not written before the due time.
+     */
+    private static boolean isDelivery(
+            BatchRecord record, BatchRecord.Entries end, boolean isAfterMessage) {
+        return isAfterMessage && end.body().getLong() <= record.storeTimeMs();
+    }
+
+    private static long endedPosition(BatchRecord.Entries end) {
+        return end.body().slice().getLong(Long.BYTES);
+    }
+
+    /**
+     * Returns the messages of a record in log order. They share their bytes with the record.
+     *
+     * @param term the term of the record's frame
+     */
+    public List<KeptMessage> read(Term term, BatchRecord record) {
+        List<KeptMessage> messages = new ArrayList<>();
+        boolean isAfterMessage = false;
+        BatchRecord.Entries entries = record.entries();
+        while (entries.next()) {
+            switch (entries.kind()) {
+                case EntryKind.MESSAGE -> {
+                    ByteBuffer message = MessageEntry.message(entries.entry());
+                    messages.add(new KeptMessage(kind(message), term, message));
+                }
+                case EntryKind.TIMER -> messages.add(scheduled(term, entries));
+                case EntryKind.HALF ->
+                        messages.add(
+                                new KeptMessage(
+                                        Kind.HALF,
+                                        term,
+                                        new PendingMessage(entries.body()).message(),
+                                        openHalves.contains(entries.position())
+                                                ? 0
+                                                : KeptMessage.NEVER));
+                case EntryKind.TIMER_END -> {
+                    if (isDelivery(record, entries, isAfterMessage)) {
+                        KeptMessage last = messages.removeLast();
+                        // Unless this is the only copy, the timer entry is also read or the new
+                        // master already has it.
+                        boolean isOnlyCopy = isEntireLog && endedPosition(entries) < start;
+                        messages.add(
+                                new KeptMessage(
+                                        Kind.DELIVERED,
+                                        term,
+                                        last.message(),
+                                        isOnlyCopy ? 0 : KeptMessage.NEVER));
+                    }
+                }
+                case EntryKind.HALF_END -> {
+                    // The new master resolves a transaction itself if it began before the tail.
+                    if (isAfterMessage
+                            && messages.getLast().kind() == Kind.DELIVERED
+                            && (isEntireLog || endedPosition(entries) >= start)) {
+                        KeptMessage committed = messages.removeLast();
+                        messages.add(new KeptMessage(Kind.DELIVERED, term, committed.message(), 0));
+                    }
+                }
+                default -> {}
+            }
+            isAfterMessage = entries.kind() == EntryKind.MESSAGE;
+        }
+        return messages;
+    }
+
+    /**
+     * Reads the scheduled and half messages that retention has moved from a store's log to its
+     * state, until the visitor returns false.
+     */
+    public void readMoved(GroupStore store, Predicate<KeptMessage> visitor) {
+        byte[] prefix = {StateKeys.RETAINED, 1};
+        store.state()
+                .scan(
+                        prefix,
+                        prefix,
+                        (key, value) -> {
+                            long position = StateKeys.number(key, prefix.length);
+                            if (value.length == 0
+                                    || position >= start
+                                    || endedBeforeStart.contains(position)) {
+                                return true;
+                            }
+                            PendingMessage pending = new PendingMessage(ByteBuffer.wrap(value));
+                            boolean isHalf = !pending.producerGroup().isEmpty();
+                            return visitor.test(
+                                    new KeptMessage(
+                                            isHalf ? Kind.HALF : Kind.DELAYED,
+                                            Term.NONE,
+                                            pending.message(),
+                                            isHalf ? 0 : pending.dueMs()));
+                        });
+    }
+
+    private static Kind kind(ByteBuffer message) {
+        int systemFlag = message.getInt(message.position() + SYSTEM_FLAG_AT);
+        boolean isCommitted =
+                (systemFlag & SystemFlags.TRANSACTION_MASK) == SystemFlags.TRANSACTION_COMMIT;
+        return isCommitted ? Kind.DELIVERED : Kind.SENT;
+    }
+
+    private KeptMessage scheduled(Term term, BatchRecord.Entries timer) {
+        PendingMessage pending = new PendingMessage(timer.body());
+        return new KeptMessage(
+                Kind.DELAYED,
+                term,
+                pending.message(),
+                recalled.contains(timer.position()) ? KeptMessage.NEVER : pending.dueMs());
+    }
+}

@@ -1,0 +1,91 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.LogMeta;
+import io.waystation.spi.store.StateChanges;
+import io.waystation.spi.store.StateTable;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The retention state that survives restarts and failovers. It is the body of a {@code RETENTION}
+ * log entry and the value of state key {@code K}: four int64 in the order of the components.
+ *
+ * @param wallMs the master's wall clock at the checkpoint; unlike a store time, it can decrease
+ * @param pauseLeftMs running time for which age retention stays paused; 0 if it is not paused
+ * @param gapMs the clock jump or downtime that caused the pause; negative for a jump back
+ * @param unreadDeleted the total number of unread messages that the group has deleted
+ */
+public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, long unreadDeleted) {
+    /** Encoded length in bytes. */
+    public static final int LENGTH = 4 * Long.BYTES;
+
+    private static final byte[] KEY = {'K'};
+    private static final String LOCAL_NAME = "retention";
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionCheckpoint.class);
+
+    /** Returns the last applied checkpoint, or null if there is none. */
+    public static @Nullable RetentionCheckpoint read(StateTable state) {
+        return decode(state.get(KEY));
+    }
+
+    /**
+     * Returns the locally stored checkpoint, or an initial one, for a master whose log has no
+     * checkpoint.
+     *
+     * @param activeMs a time at which the group is known to have run
+     */
+    public static RetentionCheckpoint readLocal(LogMeta meta, long activeMs) {
+        RetentionCheckpoint local = decode(meta.get(LOCAL_NAME));
+        return local == null
+                ? new RetentionCheckpoint(activeMs, 0, 0, 0)
+                : new RetentionCheckpoint(
+                        Math.max(activeMs, local.wallMs),
+                        local.pauseLeftMs,
+                        local.gapMs,
+                        local.unreadDeleted);
+    }
+
+    /**
+     * Stores this checkpoint in the log's local metadata, as feature level 1 requires. Returns
+     * false if the disk is full.
+     */
+    public boolean saveLocally(LogMeta meta) {
+        ByteBuffer value = ByteBuffer.allocate(LENGTH);
+        encode(value);
+        try {
+            meta.put(LOCAL_NAME, value.array());
+            return true;
+        } catch (WaystationException e) {
+            if (e.category() != WaystationException.Category.RETRY) {
+                throw e;
+            }
+            LOG.warn("Failed to save the retention checkpoint: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private static @Nullable RetentionCheckpoint decode(byte @Nullable [] value) {
+        if (value == null) {
+            return null;
+        }
+        ByteBuffer in = ByteBuffer.wrap(value);
+        return new RetentionCheckpoint(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    /** Applies the body of a committed entry. */
+    public static void apply(ByteBuffer body, StateChanges changes) {
+        byte[] value = new byte[LENGTH];
+        body.get(value);
+        changes.put(KEY, value);
+    }
+
+    /** Writes the body of an entry. */
+    public void encode(ByteBuffer out) {
+        out.putLong(wallMs).putLong(pauseLeftMs).putLong(gapMs).putLong(unreadDeleted);
+    }
+}

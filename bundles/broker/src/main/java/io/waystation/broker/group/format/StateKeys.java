@@ -1,0 +1,175 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.store.StateTable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
+
+/**
+ * The keys of the group's state table; part of the disk format. The first byte of a key is a letter
+ * that identifies its type. In the layouts below, 0 and 1 are single bytes.
+ */
+// Nobody modifies the key arrays, and a copy would be allocated for every applied record.
+@SuppressWarnings("MutablePublicArray")
+public final class StateKeys {
+    /** Prefix of topics. Key: the topic name. Value: the body of the topic's log entry. */
+    public static final byte TOPIC = 't';
+
+    /** Prefix of consumer groups. Key: the group name. Value: the body of the group's log entry. */
+    public static final byte GROUP = 'g';
+
+    /** Prefix of consumer offsets. Key: group, 0, int64 queue. Value: int64 offset. */
+    public static final byte OFFSET = 'o';
+
+    /**
+     * Prefix of offset resets that consumers have not adopted yet. Key: group, 0, int64 queue.
+     * Value: int64 offset.
+     */
+    public static final byte RESET = 'x';
+
+    /**
+     * Prefix of queue locks. Key: group, 0, int64 queue. Value: the name of the client that holds
+     * the lock.
+     */
+    public static final byte LOCK = 'l';
+
+    /** Prefix of POP positions. Key: group, 0, int64 queue. Value: int64 next offset to deliver. */
+    public static final byte POP_NEXT = 'q';
+
+    /**
+     * Prefix of open POP deliveries. Key: group, 0, int64 queue, int64 offset. Value: see {@link
+     * PopDelivery#encode}.
+     */
+    public static final byte POP_DELIVERY = 'p';
+
+    /**
+     * Prefix of request modes. Key: group, 0, topic. Value: the body of the {@code REQUEST_MODE}
+     * entry.
+     */
+    public static final byte REQUEST_MODE = 'v';
+
+    /**
+     * Prefix of scheduled messages. Key: int64 due time, int64 position of the {@code TIMER} entry.
+     * Value: int32 body length, int64 hash of the message's first key (0 if it has none).
+     */
+    public static final byte TIMER = 'd';
+
+    /**
+     * Prefix of half messages. Key: int64 time of the next check, int64 position of the {@code
+     * HALF} entry. Value: int32 body length, int64 number of checks so far.
+     */
+    public static final byte HALF = 'h';
+
+    /**
+     * Prefix of pending messages by position, with two kinds of rows:
+     *
+     * <ul>
+     *   <li>Index. Key: 0, int64 position. Value: the prefix {@link #TIMER} or {@link #HALF}, int64
+     *       due time, int32 body length.
+     *   <li>Copy from the trimmed log. Key: 1, int64 position. Value: the entry body, or empty if
+     *       it was damaged.
+     * </ul>
+     */
+    public static final byte RETAINED = 'r';
+
+    /**
+     * Key of the copy summary. Value: int64 position before which pending messages are copied,
+     * int64 total size of the copies.
+     */
+    public static final byte[] RETAINED_SUMMARY = {'r', 2};
+
+    /** Key of the highest topic number ever assigned, an int64. */
+    public static final byte[] LAST_TOPIC_NUMBER = {'n'};
+
+    /** Key of the store time of the last record, an int64. */
+    public static final byte[] LAST_TIME = {'s'};
+
+    /**
+     * Key of the last strategy barrier. Value: int64 position, then the body of the {@code
+     * STRATEGY} entry.
+     */
+    public static final byte[] STRATEGY_BARRIER = {'e'};
+
+    private StateKeys() {}
+
+    public static byte[] prefix(byte type) {
+        return new byte[] {type};
+    }
+
+    public static byte[] named(byte type, String name) {
+        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        byte[] key = new byte[1 + bytes.length];
+        key[0] = type;
+        System.arraycopy(bytes, 0, key, 1, bytes.length);
+        return key;
+    }
+
+    public static byte[] queue(byte type, String group, long queue) {
+        byte[] bytes = group.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + bytes.length + 1 + Long.BYTES)
+                .put(type)
+                .put(bytes)
+                .put((byte) 0)
+                .putLong(queue)
+                .array();
+    }
+
+    /** Returns the key of a scheduled or half message in the index by due time. */
+    public static byte[] due(byte type, DueEntry due) {
+        return ByteBuffer.allocate(1 + 2 * Long.BYTES)
+                .put(type)
+                .putLong(due.timeMs())
+                .putLong(due.position())
+                .array();
+    }
+
+    public static DueEntry due(byte[] key) {
+        return new DueEntry(number(key, 1), number(key, 1 + Long.BYTES));
+    }
+
+    /** Returns the key of a pending message's index row or copy, by position. */
+    public static byte[] retained(boolean isCopy, long position) {
+        return ByteBuffer.allocate(2 + Long.BYTES)
+                .put(RETAINED)
+                .put((byte) (isCopy ? 1 : 0))
+                .putLong(position)
+                .array();
+    }
+
+    public static QueueKey queueKey(byte[] key) {
+        return queueKey(key, key.length);
+    }
+
+    /**
+     * Decodes the consumer group and queue from a key.
+     *
+     * @param end the index in the key just after the queue identifier
+     */
+    public static QueueKey queueKey(byte[] key, int end) {
+        int groupLength = end - 2 - Long.BYTES;
+        return new QueueKey(
+                new String(key, 1, groupLength, StandardCharsets.UTF_8),
+                number(key, end - Long.BYTES));
+    }
+
+    /** Passes each key with the given prefix, and its value, to the consumer. */
+    public static void scan(StateTable table, byte type, BiConsumer<byte[], byte[]> each) {
+        byte[] prefix = prefix(type);
+        table.scan(
+                prefix,
+                prefix,
+                (key, value) -> {
+                    each.accept(key, value);
+                    return true;
+                });
+    }
+
+    public static byte[] number(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    public static long number(byte[] bytes, int at) {
+        return ByteBuffer.wrap(bytes).getLong(at);
+    }
+}

@@ -1,0 +1,15 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.Term;
+
+/**
+ * The barrier that ends a strategy epoch: the last valid record of one strategy, after which
+ * another takes over.
+ *
+ * @param epoch the ending epoch, identified by {@link
+ *     io.waystation.spi.mastership.ReplicaEra#since}
+ * @param position a log position inside the barrier record
+ * @param next the name of the next strategy
+ * @param isSelfElected whether the next strategy elects its own master
+ */
+public record StrategyBarrier(Term epoch, long position, String next, boolean isSelfElected) {}

@@ -1,0 +1,75 @@
+package io.waystation.broker.group.format;
+
+import io.waystation.spi.log.MessageEntry;
+import io.waystation.spi.route.TopicRoute;
+
+/**
+ * The settings of a topic, as stored in the log.
+ *
+ * @param number the topic's number in this group's log, which is never reused for another topic
+ * @param readQueues the number of queues that consumers see, 1 to {@link #QUEUES_MAX}
+ * @param writeQueues the number of queues that producers see, 1 to {@link #QUEUES_MAX}
+ * @param permissions a combination of {@link #READ}, {@link #WRITE}, {@link #INHERIT}, {@link
+ *     #LOCAL_FIRST} and {@link #AUTOMATIC}
+ * @param systemFlag RocketMQ's {@code topicSysFlag}; stored and returned unchanged
+ * @param isOrdered RocketMQ's order flag; stored and returned unchanged
+ */
+public record TopicSettings(
+        String name,
+        int number,
+        int readQueues,
+        int writeQueues,
+        int permissions,
+        int systemFlag,
+        boolean isOrdered) {
+    public static final int READ = 4;
+    public static final int WRITE = 2;
+
+    /** Permission bit of a template topic, whose settings automatically created topics inherit. */
+    public static final int INHERIT = 1;
+
+    /**
+     * Permission bit of a topic that clients write and read in their own zone whenever possible.
+     */
+    public static final int LOCAL_FIRST = TopicRoute.LOCAL_FIRST;
+
+    /**
+     * Permission bit of a topic that a send created automatically. Once a command updates the
+     * topic, the operator determines which groups host it.
+     */
+    public static final int AUTOMATIC = TopicRoute.AUTOMATIC;
+
+    /** These bits of the permissions hold the message type. Earlier releases ignore them. */
+    public static final int MESSAGE_TYPE = 0xF00;
+
+    public static final int QUEUES_MAX = 1024;
+
+    public boolean isReadable() {
+        return (permissions & READ) != 0;
+    }
+
+    public boolean isWritable() {
+        return (permissions & WRITE) != 0;
+    }
+
+    public boolean isLocalFirst() {
+        return (permissions & LOCAL_FIRST) != 0;
+    }
+
+    public boolean isAutomatic() {
+        return (permissions & AUTOMATIC) != 0;
+    }
+
+    /**
+     * Returns the queue identifier, which combines this topic's number with a queue id and names
+     * the queue in the group's log.
+     */
+    public long queue(int queueId) {
+        return MessageEntry.queue(number, queueId);
+    }
+
+    public TopicSettings withNumber(int newNumber) {
+        return new TopicSettings(
+                name, newNumber, readQueues, writeQueues, permissions, systemFlag, isOrdered);
+    }
+}

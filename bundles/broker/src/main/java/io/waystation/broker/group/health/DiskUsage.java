@@ -1,0 +1,44 @@
+package io.waystation.broker.group.health;
+
+/**
+ * Space on the file system that holds a group's store, in bytes.
+ *
+ * @param total used plus usable space
+ * @param usable what this process can still write
+ */
+public record DiskUsage(long total, long usable) {
+    private static final long RESERVE_BYTES_MAX = 1L << 30;
+    private static final int RESERVE_DIVISOR = 20;
+
+    /** The usage reported for stores that are not on a disk. */
+    public static final DiskUsage UNLIMITED = new DiskUsage(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /**
+     * Computes the usage as {@code df} does: blocks that the file system reserves count as neither
+     * used nor free.
+     */
+    public static DiskUsage of(long size, long unallocated, long usable) {
+        return new DiskUsage(size - unallocated + usable, usable);
+    }
+
+    /** Returns the space that new messages may not use: 5 % of the disk, at most 1 GiB. */
+    long reserveBytes() {
+        return Math.min(total / RESERVE_DIVISOR, RESERVE_BYTES_MAX);
+    }
+
+    /** Returns the disk with the higher percentage in use; this one if they are equal. */
+    public DiskUsage fuller(DiskUsage other) {
+        return other.percent() > percent() ? other : this;
+    }
+
+    public int percent() {
+        return (int) Math.round(100.0 * (total - usable) / total);
+    }
+
+    /**
+     * Returns by how much the used space exceeds a share of the disk; not positive if it does not.
+     */
+    public long bytesOver(int percent) {
+        return total - usable - total / 100 * percent;
+    }
+}

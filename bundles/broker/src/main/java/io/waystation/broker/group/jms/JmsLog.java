@@ -1,0 +1,136 @@
+package io.waystation.broker.group.jms;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.JmsEntries;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.health.DiskGuard;
+import io.waystation.broker.group.produce.SendWriter;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.StateChanges;
+import io.waystation.spi.store.StateTable;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Gives the JMS service access to the group's log and state. {@link #post} is thread-safe; the
+ * methods that write must be called from a posted task.
+ */
+public final class JmsLog {
+
+    private final GroupStore store;
+    private final BatchPipeline pipeline;
+    private final DiskGuard disk;
+    private final CommandDispatcher dispatcher;
+    private final SendWriter sends;
+
+    /** Messages for the first queue of a RocketMQ topic, which is created if it does not exist. */
+    public record Export(String topic, List<MessageDraft> messages) {}
+
+    public JmsLog(
+            GroupStore store,
+            BatchPipeline pipeline,
+            DiskGuard disk,
+            SendWriter sends,
+            CommandDispatcher dispatcher) {
+        this.sends = sends;
+        this.store = store;
+        this.pipeline = pipeline;
+        this.disk = disk;
+        this.dispatcher = dispatcher;
+    }
+
+    /** Runs a task on the group's executor if this replica is the master, or else refuses it. */
+    public void post(Runnable task, Consumer<Refusal> refused) {
+        dispatcher.post(task, refused);
+    }
+
+    /** Returns the committed state. */
+    public StateTable state() {
+        return store.state();
+    }
+
+    /** Returns the end of the committed and applied log. */
+    public long appliedPosition() {
+        return store.status().appliedPosition();
+    }
+
+    /** Returns whether the disk lacks room for new messages of this size. */
+    public boolean isDiskFullFor(long bytes) {
+        return disk.isFullFor(bytes);
+    }
+
+    /**
+     * Returns whether the disk lacks space for relocated copies of this size. Such copies help to
+     * free the log, so they may use half of the disk's reserve.
+     */
+    public boolean isReserveFullFor(long bytes) {
+        return disk.isFullFor(DiskGuard.Write.DELIVERY, bytes);
+    }
+
+    /** Returns a committed payload, or null if it is damaged. May read from the disk. */
+    public byte @Nullable [] readPayload(long position) {
+        List<byte[]> found = new ArrayList<>(1);
+        try {
+            store.finder()
+                    .entryAt(
+                            position,
+                            EntryKind.JMS_PAYLOAD,
+                            body -> found.add(EntryCodec.bytes(body)));
+        } catch (WaystationException e) {
+            if (e.category() != WaystationException.Category.ERROR) {
+                throw e;
+            }
+        }
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /** Appends a payload and returns its position. It has no effect until a row refers to it. */
+    public long appendPayload(byte[] payload, Completion completion) {
+        BatchBuilder batch = pipeline.open(payload.length);
+        long position = batch.nextPosition();
+        batch.beginEntry(EntryKind.JMS_PAYLOAD, EntryCodec.VERSION, payload.length).put(payload);
+        batch.endEntry();
+        pipeline.complete(completion);
+        return position;
+    }
+
+    /**
+     * Appends row changes, which take effect atomically.
+     *
+     * @param export written in the same record
+     * @param isValid checked last, because making room may fail the previous batch, on which the
+     *     changes depend; if false, nothing is appended or completed
+     */
+    public void appendChanges(
+            StateChanges changes,
+            @Nullable Export export,
+            BooleanSupplier isValid,
+            Completion completion) {
+        int length = JmsEntries.lengthMax(changes);
+        BatchBuilder batch = pipeline.open(length);
+        if (isValid.getAsBoolean()) {
+            JmsEntries.write(batch, changes, length);
+            if (export != null) {
+                sends.deliverAll(batch, export.topic, export.messages);
+            }
+            pipeline.complete(completion);
+        }
+    }
+
+    /** Completes when everything appended so far is committed, possibly before returning. */
+    public void awaitCommit(Completion completion) {
+        pipeline.completeAfterCommit(completion);
+    }
+}

@@ -1,0 +1,189 @@
+package io.waystation.broker.group.metadata;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.batch.BatchedOffsets;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.QueueKey;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.Overlay;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchRecord;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+
+/**
+ * Commits consumer offsets by adding those that changed to the open batch. Confined to the group's
+ * executor, except that {@link #updateAsync} is thread-safe.
+ */
+public final class OffsetWriter {
+    private static final long NONE = -1;
+
+    /** Batching delay for asynchronous offset commits. */
+    private static final long BATCH_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Overlay overlay;
+    private final BatchPipeline pipeline;
+    private final BatchedOffsets batched;
+    private final StateLimits limits;
+    private final SerialExecutor executor;
+    private final CommandDispatcher dispatcher;
+
+    /**
+     * The latest asynchronous offset of each consumer group and queue that is not in a batch yet.
+     */
+    private final Map<QueueKey, Long> asyncOffsets = new ConcurrentHashMap<>();
+
+    /** True while a call to {@link #flushAsyncOffsets} is scheduled. */
+    private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
+
+    public OffsetWriter(
+            Overlay overlay,
+            BatchPipeline pipeline,
+            BatchedOffsets batched,
+            StateLimits limits,
+            SerialExecutor executor,
+            CommandDispatcher dispatcher) {
+        this.overlay = overlay;
+        this.pipeline = pipeline;
+        this.batched = batched;
+        this.limits = limits;
+        this.executor = executor;
+        this.dispatcher = dispatcher;
+    }
+
+    public void update(String group, long[] queues, long[] offsets, Completion completion) {
+        flushAsyncOffsets();
+        for (long queue : queues) {
+            Refusal refusal = checkLimit(new QueueKey(group, queue));
+            if (refusal != null) {
+                completion.refused(refusal);
+                return;
+            }
+        }
+        boolean isChanged = false;
+        boolean resetsPop = false;
+        for (int i = 0; i < queues.length; i++) {
+            resetsPop |= overlay.popNext(new QueueKey(group, queues[i])) != null;
+            isChanged |= putIfChanged(group, queues[i], offsets[i]);
+        }
+        if (isChanged) {
+            pipeline.complete(completion);
+        } else {
+            pipeline.completeAfterCommit(completion);
+        }
+        if (resetsPop) {
+            // Offsets are written last in a batch, and would reset a POP delivery that joined it.
+            pipeline.seal();
+        }
+    }
+
+    /**
+     * Commits an offset asynchronously, after a short batching delay. Consumers send an offset with
+     * every pull, and waking the group's thread and fsyncing the log for each would cost more than
+     * the pull itself. Thread-safe.
+     */
+    public void updateAsync(String group, long queue, long offset) {
+        asyncOffsets.put(new QueueKey(group, queue), offset);
+        if (!isFlushScheduled.getAndSet(true)) {
+            executor.schedule(
+                    BATCH_DELAY_NS,
+                    () -> {
+                        isFlushScheduled.set(false);
+                        dispatcher.post(this::flushAsyncOffsets, refusal -> asyncOffsets.clear());
+                    });
+        }
+    }
+
+    /**
+     * Adds the buffered asynchronous offsets to the open batch. Call it before any other offset
+     * change, so that an older offset cannot overwrite a newer one.
+     */
+    private void flushAsyncOffsets() {
+        asyncOffsets.forEach(
+                (key, offset) -> {
+                    if (asyncOffsets.remove(key, offset) && checkLimit(key) == null) {
+                        putIfChanged(key.group(), key.queue(), offset);
+                    }
+                });
+    }
+
+    /**
+     * Starts the consumer groups of a topic at the beginning of the queues that are added to it.
+     * Without an offset they would start at the end, and skip what arrives before they notice.
+     */
+    void startInAddedQueues(TopicSettings topic, int readQueues) {
+        flushAsyncOffsets();
+        Set<String> groups = overlay.consumerGroups(topic);
+        groups.addAll(batched.groups());
+        groups.removeIf(
+                group ->
+                        IntStream.range(0, TopicSettings.QUEUES_MAX)
+                                .noneMatch(id -> hasOffset(group, topic.queue(id))));
+        for (String group : groups) {
+            for (int id = topic.readQueues(); id < readQueues; id++) {
+                long queue = topic.queue(id);
+                if (!hasOffset(group, queue)) {
+                    putIfChanged(group, queue, overlay.minOffset(queue));
+                }
+            }
+        }
+    }
+
+    /** Returns whether a consumer group has an offset in a queue, including uncommitted changes. */
+    private boolean hasOffset(String group, long queue) {
+        Long changed = batched.get(group, queue);
+        if (changed != null) {
+            return changed != NONE;
+        }
+        QueueKey key = new QueueKey(group, queue);
+        return overlay.offset(key) != null || overlay.popNext(key) != null;
+    }
+
+    /** Deletes a consumer group's offsets in all queues. */
+    void deleteAll(String group) {
+        flushAsyncOffsets();
+        Set<Long> queues = overlay.queuesWithOffset(group);
+        queues.addAll(batched.queues(group));
+        for (long queue : queues) {
+            putIfChanged(group, queue, NONE);
+        }
+    }
+
+    private @Nullable Refusal checkLimit(QueueKey key) {
+        return overlay.offset(key) == null ? limits.checkNewOffset() : null;
+    }
+
+    /**
+     * Adds an offset to the open batch if it differs from the current one, and returns whether it
+     * did.
+     */
+    private boolean putIfChanged(String group, long queue, long offset) {
+        if (isUnchanged(group, queue, offset)) {
+            return false;
+        }
+        pipeline.open(BatchRecord.ENTRY_HEADER_LENGTH + group.length() * 3 + 32);
+        batched.put(group, queue, offset);
+        return true;
+    }
+
+    private boolean isUnchanged(String group, long queue, long offset) {
+        Long changed = batched.get(group, queue);
+        if (changed != null) {
+            return changed == offset;
+        }
+        // With open POP deliveries, even an unchanged offset is written, because it makes their
+        // messages available again.
+        QueueKey key = new QueueKey(group, queue);
+        Long popNext = overlay.popNext(key);
+        return overlay.isSameOffset(key, offset) && (popNext == null || popNext == offset);
+    }
+}

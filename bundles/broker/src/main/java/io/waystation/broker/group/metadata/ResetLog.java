@@ -1,0 +1,95 @@
+package io.waystation.broker.group.metadata;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.QueueKey;
+import io.waystation.broker.group.format.ResetEntries;
+import io.waystation.broker.group.format.StateKeys;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.env.NodeEnvironment;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.store.GroupStore;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Records the offset resets that running consumers have yet to adopt, so that the next master
+ * enforces them. Below feature level 2 only the offsets are written. Thread-safe.
+ */
+public final class ResetLog {
+
+    private final GroupStore store;
+    private final BatchPipeline pipeline;
+    private final OffsetWriter offsets;
+    private final NodeEnvironment environment;
+    private final CommandDispatcher dispatcher;
+
+    /** A reset of one consumer group in one queue. */
+    public record Reset(String group, long queue, long offset) {}
+
+    public ResetLog(
+            GroupStore store,
+            BatchPipeline pipeline,
+            OffsetWriter offsets,
+            NodeEnvironment environment,
+            CommandDispatcher dispatcher) {
+        this.store = store;
+        this.pipeline = pipeline;
+        this.offsets = offsets;
+        this.environment = environment;
+        this.dispatcher = dispatcher;
+    }
+
+    /** Sets a consumer group's offsets, and marks them as not yet adopted. */
+    public void begin(String group, long[] queues, long[] targets, Completion completion) {
+        dispatcher.post(
+                () -> {
+                    write(group, queues, targets);
+                    offsets.update(group, queues, targets, completion);
+                },
+                completion::refused);
+    }
+
+    /**
+     * Marks a reset as adopted. If this write fails, the next master may redeliver messages whose
+     * offsets are not committed.
+     */
+    public void end(String group, long queue) {
+        dispatcher.post(
+                () -> write(group, new long[] {queue}, new long[] {ResetEntries.ADOPTED}),
+                refusal -> {});
+    }
+
+    /** Returns the committed resets that are not adopted yet. May read from disk. */
+    public List<Reset> pending() {
+        List<Reset> pending = new ArrayList<>();
+        StateKeys.scan(
+                store.state(),
+                StateKeys.RESET,
+                (key, value) -> {
+                    QueueKey queue = StateKeys.queueKey(key);
+                    pending.add(
+                            new Reset(queue.group(), queue.queue(), StateKeys.number(value, 0)));
+                });
+        return pending;
+    }
+
+    private void write(String group, long[] queues, long[] targets) {
+        if (queues.length == 0 || !environment.features().isEnabled(FeatureLevel.V2)) {
+            return;
+        }
+        int length = EntryCodec.textLength(group) + queues.length * 2 * Long.BYTES;
+        BatchBuilder batch = pipeline.open(length);
+        ByteBuffer out = batch.beginEntry(EntryKind.OFFSET_RESET, EntryCodec.VERSION, length);
+        EntryCodec.putText(out, group);
+        for (int i = 0; i < queues.length; i++) {
+            out.putLong(queues[i]).putLong(targets[i]);
+        }
+        batch.endEntry();
+    }
+}

@@ -1,0 +1,64 @@
+package io.waystation.broker.group.metadata;
+
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.state.GroupState;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.alarm.ReplicaAlarms;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the metadata that a group keeps on the heap. Only additions are refused, so a store that
+ * already holds more keeps working. Counts are of applied state: writes in flight can exceed them.
+ * Each method returns null if there is room. Confined to the group's executor.
+ */
+public final class StateLimits {
+    static final int TOPICS_MAX = 100_000;
+    static final int GROUPS_MAX = 50_000;
+    static final int OFFSETS_MAX = 1_000_000;
+
+    /**
+     * Extra capacity for retry and dead-letter topics, so that existing consumers can retry after
+     * the topic limit is reached.
+     */
+    private static final int RETRY_TOPICS_RESERVED = 50_000;
+
+    private static final long ALARM_MS = TimeUnit.MINUTES.toMillis(10);
+
+    private final GroupState state;
+    private final ReplicaAlarms alarms;
+
+    public StateLimits(GroupState state, ReplicaAlarms alarms) {
+        this.state = state;
+        this.alarms = alarms;
+    }
+
+    @Nullable Refusal checkNewTopic(String name) {
+        int reserved = Names.isRetry(name) || Names.isDeadLetter(name) ? RETRY_TOPICS_RESERVED : 0;
+        return check("topics", state.topics().size(), TOPICS_MAX + reserved);
+    }
+
+    @Nullable Refusal checkNewGroup() {
+        return check("consumer groups", state.groups().size(), GROUPS_MAX);
+    }
+
+    @Nullable Refusal checkNewOffset() {
+        return check("consumer offsets", state.offsetCount(), OFFSETS_MAX);
+    }
+
+    private @Nullable Refusal check(String subject, int count, int limit) {
+        if (count < limit) {
+            return null;
+        }
+        String message =
+                "The broker group has reached its limit of %d %s. Delete unused topics and consumer groups."
+                        .formatted(limit, subject);
+        // Raise an alarm too, because clients ignore the result of heartbeats and of most offset
+        // commits.
+        alarms.raise(new ReplicaAlarm("METADATA_LIMIT", subject, count, message), ALARM_MS);
+        return new Refusal(Refusal.Reason.INVALID, message);
+    }
+}

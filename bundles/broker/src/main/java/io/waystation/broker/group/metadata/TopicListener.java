@@ -1,0 +1,22 @@
+package io.waystation.broker.group.metadata;
+
+import io.waystation.broker.group.format.TopicSettings;
+
+import java.util.Collection;
+
+/**
+ * Receives topic changes, and decides which topics a send may create. Called on the group's
+ * executor; implementations must not block or throw.
+ */
+public interface TopicListener {
+    /** Called when topics were created, updated or deleted. */
+    void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted);
+
+    /**
+     * Returns whether a send may automatically create a topic in this group. It may not if an
+     * operator has assigned the topic to other groups.
+     */
+    default boolean mayCreateTopic(String topic) {
+        return true;
+    }
+}

@@ -1,0 +1,83 @@
+package io.waystation.broker.group.pending;
+
+import io.waystation.broker.group.format.DueEntry;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Parks the half messages that cannot be checked because no producer of their group is connected.
+ * They stay here until a producer reconnects or they expire, and nothing is written to the log
+ * meanwhile. Only the master has this state; the next master rebuilds it. Confined to the group's
+ * executor.
+ */
+final class ParkedHalfMessages {
+    /** Maximum number of parked half messages. Each uses about 70 bytes of heap. */
+    private static final int MESSAGES_MAX = 1 << 18;
+
+    private static final int GROUPS_MAX = 1_000;
+
+    /**
+     * Maximum number of half messages released per producer group and call. Clients queue at most
+     * 2,000 check requests and drop the rest.
+     */
+    private static final int RELEASED_PER_GROUP_MAX = 1_000;
+
+    /** The parked half messages of each producer group, ordered by expiry time. */
+    private final Map<String, TreeSet<DueEntry>> byProducerGroup = new HashMap<>();
+
+    private int count;
+
+    /**
+     * Parks a half message.
+     *
+     * @param expiry the expiry time and log position of the half message
+     * @return false if too many half messages or producer groups are parked already
+     */
+    boolean add(String producerGroup, DueEntry expiry) {
+        boolean isNew = !byProducerGroup.containsKey(producerGroup);
+        if (count == MESSAGES_MAX || (isNew && byProducerGroup.size() == GROUPS_MAX)) {
+            return false;
+        }
+        if (byProducerGroup.computeIfAbsent(producerGroup, group -> new TreeSet<>()).add(expiry)) {
+            count++;
+        }
+        return true;
+    }
+
+    /**
+     * Removes and returns the half messages that have expired or whose producer group is connected
+     * again, at most {@link #RELEASED_PER_GROUP_MAX} per producer group.
+     */
+    List<DueEntry> takeReady(Predicate<String> isConnected, long nowMs) {
+        List<DueEntry> taken = new ArrayList<>();
+        Iterator<Map.Entry<String, TreeSet<DueEntry>>> groups =
+                byProducerGroup.entrySet().iterator();
+        while (groups.hasNext()) {
+            Map.Entry<String, TreeSet<DueEntry>> group = groups.next();
+            TreeSet<DueEntry> parked = group.getValue();
+            boolean isReconnected = isConnected.test(group.getKey());
+            for (int i = 0; i < RELEASED_PER_GROUP_MAX && !parked.isEmpty(); i++) {
+                if (!isReconnected && parked.first().timeMs() >= nowMs) {
+                    break;
+                }
+                taken.add(parked.pollFirst());
+            }
+            if (parked.isEmpty()) {
+                groups.remove();
+            }
+        }
+        count -= taken.size();
+        return taken;
+    }
+
+    void clear() {
+        byProducerGroup.clear();
+        count = 0;
+    }
+}

@@ -1,0 +1,377 @@
+package io.waystation.broker.group.pending;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Refusal.Reason;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.DueEntry;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.format.PendingMessage;
+import io.waystation.broker.group.format.StateKeys;
+import io.waystation.broker.group.format.SystemFlags;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.TopicWriter;
+import io.waystation.broker.group.produce.MessageEncoder;
+import io.waystation.broker.group.produce.SendWriter;
+import io.waystation.broker.group.retention.ClockGuard;
+import io.waystation.broker.group.state.Overlay;
+import io.waystation.broker.group.state.PendingState;
+import io.waystation.broker.group.state.PendingState.IndexEntry;
+import io.waystation.broker.group.state.WritableTopic;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Processes scheduled and half messages on the master: delivers and recalls scheduled messages,
+ * ends transactions and issues transaction checks. A message's outcome and the entry that ends its
+ * pending state are written in the same record. The public methods are thread-safe; all others are
+ * confined to the group's executor.
+ */
+public final class PendingWriter {
+    private static final int END_LENGTH = 2 * Long.BYTES;
+    private static final int CHECK_LENGTH = 4 * Long.BYTES + Integer.BYTES;
+
+    private final PendingState state;
+    private final Overlay overlay;
+    private final BatchPipeline pipeline;
+    private final SendWriter sends;
+    private final TopicWriter topics;
+    private final GroupSetup.Transactions rules;
+    private final NodeClock clock;
+    private final ClockGuard clockGuard;
+    private final PendingListener listener;
+    private final CommandDispatcher dispatcher;
+    private final DueRunner timers;
+    private final DueRunner checks;
+    private final ParkedHalfMessages parked = new ParkedHalfMessages();
+
+    /** The components of the group that this writer depends on. */
+    public record Parts(
+            PendingState state,
+            Overlay overlay,
+            BatchPipeline pipeline,
+            SendWriter sends,
+            TopicWriter topics,
+            PendingListener listener) {}
+
+    public PendingWriter(
+            Parts parts,
+            GroupSetup.Transactions rules,
+            ClockGuard clockGuard,
+            SerialExecutor executor,
+            NodeClock clock,
+            CommandDispatcher dispatcher) {
+        this.state = parts.state;
+        this.overlay = parts.overlay;
+        this.pipeline = parts.pipeline;
+        this.sends = parts.sends;
+        this.topics = parts.topics;
+        this.listener = parts.listener;
+        this.rules = rules;
+        this.clock = clock;
+        this.clockGuard = clockGuard;
+        this.dispatcher = dispatcher;
+        timers = new DueRunner(state.timers(), parts, executor, clock, this::deliver, this::wake);
+        checks = new DueRunner(state.halves(), parts, executor, clock, this::check, this::wake);
+    }
+
+    /**
+     * Cancels a scheduled message. Refused with {@code OVER} if no such message is pending.
+     *
+     * @param deliverAtMs the delivery time with which the message was sent
+     * @param firstKey the {@link KeyHash} of the message's first key
+     */
+    public void recall(long deliverAtMs, long firstKey, Completion completion) {
+        dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion::refused);
+    }
+
+    /** Commits or rolls back a transaction. Refused with {@code OVER} if it has already ended. */
+    public void endTransaction(TransactionEnd end, Completion completion) {
+        dispatcher.post(() -> doEnd(end, completion), completion::refused);
+    }
+
+    /** Starts deliveries and transaction checks when this node becomes master. */
+    public void start() {
+        timers.start();
+        checks.start();
+    }
+
+    /** Clears the parked half messages when mastership ends. */
+    public void stop() {
+        parked.clear();
+    }
+
+    /** Schedules a round if the records just applied added a new earliest pending message. */
+    public void wakeIfNewEarliest() {
+        timers.wakeIfNewEarliest();
+        checks.wakeIfNewEarliest();
+    }
+
+    /** Resumes parked half messages and processes due ones. Called about once a second. */
+    public void tick() {
+        dispatcher.post(
+                () -> {
+                    resumeParked();
+                    processDue();
+                },
+                refusal -> {});
+    }
+
+    /** Schedules the processing of due messages if this node is master. */
+    private void wake() {
+        dispatcher.post(this::processDue, refusal -> {});
+    }
+
+    private void processDue() {
+        if (!sends.isDiskFull()) {
+            timers.processDue();
+            checks.processDue();
+        }
+    }
+
+    // --- timers
+
+    private void doRecall(long deliverAtMs, long firstKey, Completion completion) {
+        DueEntry due = state.timer(deliverAtMs, firstKey);
+        if (due == null || overlay.isEnded(due.position())) {
+            completion.refused(
+                    new Refusal(
+                            Reason.OVER,
+                            "no such scheduled message: it was already delivered or recalled"));
+            return;
+        }
+        if (due.timeMs() <= pipeline.open(END_LENGTH).storeTimeMs()) {
+            // Start a new record. If this recall followed a message in the same record,
+            // RecordMessages would mistake it for a delivery.
+            pipeline.seal();
+        }
+        writeEnd(pipeline.open(END_LENGTH), EntryKind.TIMER_END, due);
+        pipeline.complete(completion);
+    }
+
+    private long deliver(DueEntry due) {
+        PendingMessage message = read(StateKeys.TIMER, due.position());
+        if (message == null) {
+            return DueRunner.Action.SKIPPED;
+        }
+        PendingMessage.Content content = message.content();
+        BatchBuilder batch = open(content);
+        WritableTopic topic = overlay.open(content.topic());
+        // If the topic was deleted, its scheduled messages are dropped too.
+        if (topic != null) {
+            deliver(batch, topic, content);
+        }
+        writeEnd(batch, EntryKind.TIMER_END, due);
+        return content.length();
+    }
+
+    // --- transactions
+
+    private void doEnd(TransactionEnd command, Completion completion) {
+        IndexEntry half = state.at(command.position());
+        boolean hasEnded =
+                half == null
+                        || half.prefix() != StateKeys.HALF
+                        || overlay.isEnded(command.position());
+        PendingMessage message = hasEnded ? null : read(StateKeys.HALF, command.position());
+        if (half == null || message == null || !command.matches().test(message.message())) {
+            completion.refused(
+                    new Refusal(
+                            Reason.OVER,
+                            "no half message at "
+                                    + command.position()
+                                    + ": its transaction has already ended or was abandoned"));
+            return;
+        }
+        PendingMessage.Content content = message.content();
+        Refusal refusal = validate(command, message, content);
+        if (refusal != null) {
+            completion.refused(refusal);
+            return;
+        }
+        BatchBuilder batch = open(content);
+        WritableTopic topic = overlay.open(content.topic());
+        if (command.isCommit()) {
+            if (topic == null) {
+                completion.refused(
+                        new Refusal(
+                                Reason.TOPIC_UNKNOWN,
+                                "topic " + content.topic() + " does not exist any more"));
+                return;
+            }
+            MessageDraft draft = content.draft();
+            int flag =
+                    (draft.systemFlag() & ~SystemFlags.TRANSACTION_MASK)
+                            | SystemFlags.TRANSACTION_COMMIT;
+            draft.flagged(draft.flag(), flag).prepared(command.position());
+            deliver(batch, topic, content);
+        }
+        writeEnd(batch, EntryKind.HALF_END, overlay.due(half.due()));
+        pipeline.complete(completion);
+    }
+
+    private @Nullable Refusal validate(
+            TransactionEnd command, PendingMessage message, PendingMessage.Content content) {
+        if (!message.producerGroup().equals(command.producerGroup())) {
+            return new Refusal(
+                    Reason.INVALID,
+                    "the half message at "
+                            + command.position()
+                            + " does not belong to producer group "
+                            + command.producerGroup());
+        }
+        if (pipeline.isFull()) {
+            return new Refusal(Reason.BUSY, "too many uncommitted messages");
+        }
+        if (!command.isCommit()) {
+            return null;
+        }
+        if (sends.isDiskFull()) {
+            return new Refusal(Reason.DISK_FULL, "the disk is almost full");
+        }
+        boolean isLate =
+                message.immunityMs() >= 0
+                        && clock.wallMs() - content.storeTimeMs() > message.immunityMs();
+        return isLate && !command.isCheckResponse()
+                ? new Refusal(
+                        Reason.OVER,
+                        "the transaction's immunity time has expired; a transaction check will"
+                                + " resolve it")
+                : null;
+    }
+
+    /**
+     * Issues a transaction check for a due half message, or parks the message if no producer is
+     * connected. A message that exceeds the check limit or the age limit is moved to {@link
+     * Names#DISCARDED_HALF_TOPIC} instead.
+     */
+    private long check(DueEntry due) {
+        PendingMessage message = read(StateKeys.HALF, due.position());
+        if (message == null) {
+            return DueRunner.Action.SKIPPED;
+        }
+        PendingMessage.Content content = message.content();
+        long nowMs = clockGuard.poll();
+        long checksSoFar = state.checks(due);
+        boolean isTooOld =
+                !clockGuard.isPaused() && nowMs - content.storeTimeMs() > rules.ageMsMax();
+        if (checksSoFar >= rules.checksMax() || isTooOld) {
+            discard(due, content);
+            return content.length();
+        }
+        String producerGroup = message.producerGroup();
+        boolean hasProducer = listener.hasProducer(producerGroup);
+        DueEntry end = new DueEntry(content.storeTimeMs() + rules.ageMsMax(), due.position());
+        if (!hasProducer && parked.add(producerGroup, end)) {
+            state.halves().remove(due);
+            return content.length();
+        }
+        DueEntry next = new DueEntry(nowMs + rules.intervalMs(), due.position());
+        BatchBuilder batch = pipeline.open(CHECK_LENGTH);
+        long position = batch.nextPosition();
+        batch.beginEntry(EntryKind.HALF_CHECK, EntryCodec.VERSION, CHECK_LENGTH)
+                .putLong(due.timeMs())
+                .putLong(due.position())
+                .putLong(next.timeMs())
+                .putLong(checksSoFar + (hasProducer ? 1 : 0))
+                .putInt(message.length());
+        batch.endEntry();
+        overlay.putPending(due.position(), next, position);
+        if (hasProducer) {
+            sendCheckAfterCommit(
+                    new TransactionCheck(producerGroup, due.position(), message.message()));
+        }
+        return content.length();
+    }
+
+    /**
+     * Makes parked half messages due again if their producer group has reconnected or they have
+     * expired.
+     */
+    private void resumeParked() {
+        long nowMs = clockGuard.poll();
+        for (DueEntry end :
+                parked.takeReady(listener::hasProducer, clockGuard.isPaused() ? 0 : nowMs)) {
+            IndexEntry half = state.at(end.position());
+            if (half != null) {
+                state.halves().add(half.due());
+            }
+        }
+    }
+
+    private void sendCheckAfterCommit(TransactionCheck check) {
+        pipeline.complete(
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        listener.onTransactionCheck(check);
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal) {
+                        // The check was not recorded, so it is repeated later, possibly by the next
+                        // master.
+                    }
+                });
+    }
+
+    private void discard(DueEntry due, PendingMessage.Content content) {
+        BatchBuilder batch = open(content);
+        WritableTopic topic = overlay.open(Names.DISCARDED_HALF_TOPIC);
+        if (topic == null) {
+            TopicSettings created = topics.internal(Names.DISCARDED_HALF_TOPIC);
+            topics.write(batch, created, false);
+            topic = new WritableTopic(created);
+        }
+        sends.deliver(batch, topic, 0, content.toDiscardedDraft());
+        writeEnd(batch, EntryKind.HALF_END, due);
+    }
+
+    // --- shared by timers and transactions
+
+    private @Nullable PendingMessage read(byte prefix, long position) {
+        PendingMessage message = state.message(prefix, position);
+        if (message == null) {
+            listener.onUnreadable(position);
+        }
+        return message;
+    }
+
+    /**
+     * Returns a batch with space for the message, its end entry and a topic that may have to be
+     * created.
+     */
+    private BatchBuilder open(PendingMessage.Content content) {
+        sends.account(content.length());
+        return pipeline.open(
+                content.length()
+                        + MessageEncoder.FIXED_LENGTH_MAX
+                        + TopicWriter.length(Names.DISCARDED_HALF_TOPIC)
+                        + 3 * BatchRecord.ENTRY_HEADER_LENGTH
+                        + END_LENGTH);
+    }
+
+    private void deliver(BatchBuilder batch, WritableTopic topic, PendingMessage.Content content) {
+        int queueId = content.queueId() % topic.settings().writeQueues();
+        sends.deliver(batch, topic, queueId, content.draft());
+    }
+
+    private void writeEnd(BatchBuilder batch, int kind, DueEntry due) {
+        long position = batch.nextPosition();
+        batch.beginEntry(kind, EntryCodec.VERSION, END_LENGTH)
+                .putLong(due.timeMs())
+                .putLong(due.position());
+        batch.endEntry();
+        overlay.putPending(due.position(), null, position);
+    }
+}

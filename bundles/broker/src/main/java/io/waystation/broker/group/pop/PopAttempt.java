@@ -1,0 +1,254 @@
+package io.waystation.broker.group.pop;
+
+import io.waystation.broker.group.format.PopCodec;
+import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.QueueKey;
+import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.spi.store.GroupStore;
+import io.waystation.spi.store.QueueIndex;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * One pass over the queues for a {@link PopCommand}, with the messages found so far. Confined to
+ * the group's executor, except that a disk read hands it over to the reader thread until that read
+ * ends.
+ */
+final class PopAttempt {
+    private static final int SCANNED_MAX = 16_384;
+
+    private final PopLongPolls.Poll poll;
+    private final long startNs;
+    private final List<Source> sources;
+    private final Deque<Source> remainingSources;
+    private final List<Range> ranges = new ArrayList<>();
+    private final List<PopCodec.Part> parts = new ArrayList<>();
+    private final List<PopDelivery> repeated = new ArrayList<>();
+    private int messages;
+    private int bytes;
+    private long popTimeMsMin;
+    private boolean isAtLimit;
+    private boolean isCongested;
+    private @Nullable RuntimeException failure;
+
+    /** A queue from which messages may be delivered. */
+    record Source(QueueKey key, TopicSettings topic, int queueId, boolean isRetry) {}
+
+    /**
+     * A range of offsets to read from one queue.
+     *
+     * @param groupOffset the consumer group's next offset when the range was chosen, or null if it
+     *     had none
+     * @param from the first offset to read
+     * @param to the end offset, exclusive
+     * @param unsettled in ordered POP, the open deliveries to redeliver instead of new messages
+     * @param isRepeat whether a client repeats its request, which does not count as a retry
+     */
+    record Range(
+            Source source,
+            @Nullable Long groupOffset,
+            long from,
+            long to,
+            List<PopDelivery> unsettled,
+            boolean isRepeat) {
+
+        static Range ofNewMessages(Source source, @Nullable Long groupOffset, long from, long to) {
+            return new Range(source, groupOffset, from, to, List.of(), false);
+        }
+
+        /**
+         * Returns an empty range, which only records the start offset of a consumer group that is
+         * new to the queue.
+         */
+        static Range empty(Source source, long from) {
+            return ofNewMessages(source, null, from, from);
+        }
+
+        static Range ofRedeliveries(
+                Source source,
+                @Nullable Long groupOffset,
+                List<PopDelivery> unsettled,
+                boolean isRepeat) {
+            long first = unsettled.getFirst().receipt().offset();
+            return new Range(
+                    source,
+                    groupOffset,
+                    first,
+                    groupOffset == null ? first : groupOffset,
+                    unsettled,
+                    isRepeat);
+        }
+
+        QueueKey key() {
+            return source.key;
+        }
+    }
+
+    PopAttempt(PopLongPolls.Poll poll, long startNs, List<Source> sources) {
+        this.poll = poll;
+        this.startNs = startNs;
+        this.sources = sources;
+        this.remainingSources = new ArrayDeque<>(sources);
+    }
+
+    PopLongPolls.Poll poll() {
+        return poll;
+    }
+
+    long startNs() {
+        return startNs;
+    }
+
+    List<Source> sources() {
+        return sources;
+    }
+
+    /**
+     * Returns the next queue to read, or null if none is left, the response is full, memory is
+     * short or a read has failed.
+     */
+    @Nullable Source next() {
+        return isFull() || isCongested || failure != null ? null : remainingSources.poll();
+    }
+
+    /**
+     * Records that a queue has messages but was skipped because the limit on open deliveries is
+     * reached.
+     */
+    void markAtLimit() {
+        isAtLimit = true;
+    }
+
+    /** Returns whether no messages were read because there is no memory for the response. */
+    boolean isCongested() {
+        return isCongested;
+    }
+
+    boolean isAtLimit() {
+        return isAtLimit;
+    }
+
+    /** Returns the ranges that were read, including those that yielded no messages. */
+    List<Range> ranges() {
+        return ranges;
+    }
+
+    /** Returns the deliveries to write to the log, one part per range. */
+    List<PopCodec.Part> parts() {
+        return parts;
+    }
+
+    /** Returns the open deliveries that this response repeats; they are in no part. */
+    List<PopDelivery> repeated() {
+        return repeated;
+    }
+
+    int messages() {
+        return messages;
+    }
+
+    /** Returns the lowest POP time that gives each redelivered message a new receipt. */
+    long popTimeMsMin() {
+        return popTimeMsMin;
+    }
+
+    @Nullable RuntimeException failure() {
+        return failure;
+    }
+
+    /**
+     * Reads a range, possibly from disk. An exception is not thrown but saved for {@link #failure}.
+     */
+    void read(GroupStore store, Range range) {
+        if (messages == 0 && !poll.command().hasResponseMemory()) {
+            isCongested = true;
+            return;
+        }
+        ranges.add(range);
+        QueueIndex queue = store.queue(range.key().queue());
+        try {
+            if (range.unsettled.isEmpty()) {
+                readNewMessages(queue, range);
+            } else {
+                readRedeliveries(queue, range);
+            }
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+    }
+
+    private void readNewMessages(QueueIndex queue, Range range) {
+        List<Long> offsets = new ArrayList<>();
+        long next = range.from;
+        if (range.to > range.from) {
+            QueueIndex.QueueRead read =
+                    queue.read(
+                            range.from,
+                            limits((int) Math.min(SCANNED_MAX, range.to - range.from)),
+                            range.source.isRetry ? tags -> true : poll.command().tags(),
+                            (offset, message) -> {
+                                if (!accepts(range.source, message)) {
+                                    return false;
+                                }
+                                addMessage(range.source, offset, 0, message);
+                                return offsets.add(offset);
+                            });
+            next = read.nextOffset();
+        }
+        parts.add(new PopCodec.Part(range.key(), next, offsets));
+    }
+
+    private boolean accepts(Source source, ByteBuffer message) {
+        return source.isRetry
+                ? poll.command().acceptsRetry(source.topic.name(), message)
+                : poll.command().accepts(message);
+    }
+
+    private void readRedeliveries(QueueIndex queue, Range range) {
+        List<Long> offsets = new ArrayList<>();
+        for (PopDelivery delivery : range.unsettled) {
+            if (isFull()) {
+                break;
+            }
+            popTimeMsMin = Math.max(popTimeMsMin, delivery.receipt().popTimeMs() + 1);
+            queue.read(
+                    delivery.receipt().offset(),
+                    limits(1),
+                    tags -> true,
+                    (offset, message) -> {
+                        if (range.isRepeat) {
+                            addMessage(range.source, offset, delivery.attempts() - 1, message);
+                            return repeated.add(delivery);
+                        }
+                        addMessage(range.source, offset, delivery.attempts(), message);
+                        return offsets.add(offset);
+                    });
+        }
+        parts.add(new PopCodec.Part(range.key(), range.to, offsets));
+    }
+
+    private QueueIndex.Limits limits(int scannedMax) {
+        PopCommand.Parameters parameters = poll.command().parameters();
+        return new QueueIndex.Limits(
+                parameters.messagesMax() - messages, parameters.bytesMax() - bytes, scannedMax);
+    }
+
+    private boolean isFull() {
+        PopCommand.Parameters parameters = poll.command().parameters();
+        return messages >= parameters.messagesMax() || bytes >= parameters.bytesMax();
+    }
+
+    private void addMessage(Source source, long offset, int attempts, ByteBuffer message) {
+        messages++;
+        bytes += message.remaining();
+        PopCommand.Location location =
+                new PopCommand.Location(source.topic, source.isRetry, source.queueId, offset);
+        poll.command().addMessage(location, attempts, message);
+    }
+}

@@ -1,0 +1,160 @@
+package io.waystation.broker.group.pop;
+
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.format.TopicSettings;
+
+import java.nio.ByteBuffer;
+import java.util.function.IntPredicate;
+
+/**
+ * A POP request. The caller subclasses it and first receives the messages, then exactly one call to
+ * {@link #committed} (the messages now belong to this consumer), {@link #completeEmpty} or {@link
+ * #refused}.
+ *
+ * <p>Only ordered POP always commits the delivery before responding. Otherwise the log entry
+ * follows within milliseconds; if the master fails before that, the next master redelivers the
+ * messages and rejects their old receipts.
+ */
+public abstract class PopCommand implements Completion {
+    /** The value of {@link Parameters#queueId} that selects any queue of the topic. */
+    public static final int ANY_QUEUE = -1;
+
+    private final Parameters parameters;
+    private long popTimeMs;
+    private long remaining;
+
+    /**
+     * The parameters of a POP request.
+     *
+     * @param retryTopic the retry topic of feature level 1, which is read as well as that of level
+     *     2
+     * @param queueId a queue id of the topic, or {@link #ANY_QUEUE}
+     * @param messagesMax the maximum number of messages; at least 1
+     * @param bytesMax the maximum response size; the first message is returned even if it is larger
+     * @param invisibleMs how long the messages stay invisible to other consumers
+     * @param isFromFirst whether a consumer group without an offset starts at the first message
+     *     rather than at the end of the queue
+     * @param isOrdered whether a queue delivers further messages only after all earlier ones are
+     *     settled
+     * @param waitMs the long-polling timeout
+     */
+    public record Parameters(
+            String group,
+            String topic,
+            String retryTopic,
+            int queueId,
+            int messagesMax,
+            int bytesMax,
+            long invisibleMs,
+            boolean isFromFirst,
+            boolean isOrdered,
+            long waitMs) {}
+
+    /** The location of a delivered message. */
+    public record Location(TopicSettings topic, boolean isRetry, int queueId, long offset) {}
+
+    protected PopCommand(Parameters parameters) {
+        this.parameters = parameters;
+    }
+
+    public final Parameters parameters() {
+        return parameters;
+    }
+
+    /** Returns the POP time in the receipts, once the command has completed. */
+    public final long popTimeMs() {
+        return popTimeMs;
+    }
+
+    /** Returns the number of messages still available, once the command has completed. */
+    public final long remaining() {
+        return remaining;
+    }
+
+    /**
+     * Returns the id with which a client repeats an ordered request whose response was lost, or an
+     * empty string.
+     */
+    protected String attemptId() {
+        return "";
+    }
+
+    /**
+     * Returns whether this is a notification request, which receives no messages and completes as
+     * soon as any are available.
+     */
+    protected boolean isNotification() {
+        return false;
+    }
+
+    /**
+     * Returns whether a message from a retry topic is to be delivered. Called on the same thread as
+     * {@link #addMessage}.
+     */
+    protected boolean acceptsRetry(String retryTopic, ByteBuffer message) {
+        return true;
+    }
+
+    /** Returns the filter that selects the topic's messages by the hash of their tags. */
+    protected abstract IntPredicate tags();
+
+    /**
+     * Returns whether a message that passed the tag filter is to be delivered. Called on the same
+     * thread as {@link #addMessage}.
+     */
+    protected boolean accepts(ByteBuffer message) {
+        return true;
+    }
+
+    /**
+     * Adds a message to the response. Called on the group's executor, or within a task passed to
+     * {@link #submitRead}.
+     *
+     * @param attempts the number of earlier deliveries of the message, in ordered POP
+     * @param message valid only until this method returns
+     */
+    protected abstract void addMessage(Location location, int attempts, ByteBuffer message);
+
+    /**
+     * Runs a task that may block on the disk on another thread.
+     *
+     * @return false if too many reads are queued, in which case the task will not run
+     */
+    protected abstract boolean submitRead(Runnable task);
+
+    /**
+     * Returns whether there is memory for a response now. Called on the same thread as {@link
+     * #addMessage}.
+     */
+    protected boolean hasResponseMemory() {
+        return true;
+    }
+
+    /**
+     * Runs a task, on any thread, once there is memory for a response again.
+     *
+     * @return false if the task will not run
+     */
+    protected boolean whenMemoryAvailable(Runnable task) {
+        return false;
+    }
+
+    /**
+     * Returns whether the request is obsolete, because its client has disconnected or may no longer
+     * consume the messages.
+     */
+    protected abstract boolean isCancelled();
+
+    /**
+     * Completes the request without messages.
+     *
+     * @param isFull true if the limit on open deliveries or on waiting polls was reached; false if
+     *     no message arrived in time
+     */
+    protected abstract void completeEmpty(boolean isFull);
+
+    final void setResult(long timeMs, long remainingMessages) {
+        popTimeMs = timeMs;
+        remaining = remainingMessages;
+    }
+}

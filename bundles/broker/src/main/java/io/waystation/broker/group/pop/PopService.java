@@ -1,0 +1,177 @@
+package io.waystation.broker.group.pop;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.RequestMode;
+import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.produce.SendWriter;
+import io.waystation.broker.group.state.GroupState;
+import io.waystation.broker.group.state.Overlay;
+import io.waystation.broker.group.state.PopState;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.store.GroupStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The entry point for POP consumption. The consumers of a group share all queues. A delivered
+ * message is invisible to other consumers for a limited time, and is redelivered unless it is
+ * acknowledged within that time. The public methods are thread-safe; all others are confined to the
+ * group's executor.
+ */
+public final class PopService {
+    private static final int EXPIRED_PER_CHECK_MAX = 1_024;
+
+    /** The delay after which an expired delivery is reported again unless it has been settled. */
+    private static final long EXPIRY_REPEAT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Minimum interval between two checks for expired deliveries. */
+    private static final long CHECK_INTERVAL_NS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final SerialExecutor executor;
+    private final NodeClock clock;
+    private final CommandDispatcher dispatcher;
+    private final Consumer<PopExpired> expired;
+    private final PopState state;
+    private final PopReader reader;
+    private final PopWriter writer;
+    private final PopAcknowledgements acknowledgements;
+    private SerialExecutor.@Nullable Scheduled timer;
+    private long timerNs;
+
+    public PopService(
+            GroupState state,
+            GroupStore store,
+            Overlay overlay,
+            BatchPipeline pipeline,
+            SendWriter sends,
+            SerialExecutor executor,
+            PopReader.Context context) {
+        this.executor = executor;
+        this.clock = context.clock();
+        this.dispatcher = context.dispatcher();
+        this.expired = context.expired();
+        this.state = state.pops();
+        acknowledgements = new PopAcknowledgements(overlay, pipeline, executor, dispatcher);
+        reader = new PopReader(state, store, overlay, pipeline, context, acknowledgements::write);
+        this.state.listen(reader::changed);
+        writer = new PopWriter(state, overlay, pipeline, sends, clock);
+    }
+
+    /** Executes a POP request. */
+    public void pop(PopCommand command) {
+        dispatcher.post(() -> reader.pop(command), command::refused);
+    }
+
+    /**
+     * Acknowledges deliveries of one consumer group. Replies with the number of deliveries settled,
+     * or is refused if none of the receipts is valid.
+     */
+    public void acknowledge(String group, List<PopReceipt> receipts, Reply<Integer> reply) {
+        acknowledgements.add(new PopAcknowledgements.Acknowledgement(group, receipts, reply));
+    }
+
+    /**
+     * Changes a delivery's invisible time. Replies with the POP time of the new receipt; the old
+     * receipt becomes invalid.
+     *
+     * @param invisibleMs the new invisible time, counted from now
+     * @param suspends whether the next delivery does not count as another attempt
+     */
+    public void changeInvisible(
+            PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply) {
+        dispatcher.post(
+                () -> writer.changeInvisible(receipt, invisibleMs, suspends, reply),
+                reply::refused);
+    }
+
+    /**
+     * Atomically replaces an expired delivery with a retry or dead-letter message. Refused if the
+     * delivery was acknowledged meanwhile. The caller must limit the bytes in flight.
+     */
+    public void replace(PopReceipt receipt, SendCommand message) {
+        dispatcher.post(
+                () -> {
+                    acknowledgements.write();
+                    writer.replace(receipt, message);
+                },
+                message::refused);
+    }
+
+    /** Sets whether a consumer group consumes a topic by pull or by POP. */
+    public void putRequestMode(RequestMode mode, Completion completion) {
+        dispatcher.post(() -> writer.putMode(mode, completion), completion::refused);
+    }
+
+    // --- called by the engine
+
+    /** Starts the expiry schedule when this node becomes master. */
+    public void start() {
+        state.schedule().start(clock, state.queues());
+        scheduleExpiry();
+    }
+
+    /** Stops the expiry schedule and refuses waiting requests when mastership ends. */
+    public void stop(Refusal refusal) {
+        state.schedule().clear();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+        acknowledgements.stop(refusal);
+        reader.stop(refusal);
+    }
+
+    /** Wakes the polls for a queue that has new messages. */
+    public void arrived(long queue) {
+        reader.arrived(queue);
+    }
+
+    /**
+     * Sets the timer for the earliest delivery expiry, unless it already fires in time. Called
+     * after records are applied.
+     */
+    public void scheduleExpiry() {
+        long delayNs = state.schedule().nextExpiryDelayNs();
+        if (delayNs < 0) {
+            return;
+        }
+        long atNs = clock.monotonicNs() + Math.max(delayNs, CHECK_INTERVAL_NS_MIN);
+        if (timer != null && timerNs - atNs <= 0) {
+            return;
+        }
+        if (timer != null) {
+            timer.cancel();
+        }
+        timerNs = atNs;
+        timer = executor.schedule(Math.max(delayNs, CHECK_INTERVAL_NS_MIN), this::expireDeliveries);
+    }
+
+    /** Completes the long polls that have timed out. Called about once a second. */
+    public void tick() {
+        reader.expirePolls();
+    }
+
+    private void expireDeliveries() {
+        timer = null;
+        for (PopDelivery delivery :
+                state.schedule().takeExpired(EXPIRED_PER_CHECK_MAX, EXPIRY_REPEAT_NS)) {
+            if (delivery.isOrdered()) {
+                reader.arrived(delivery.receipt().queue());
+            } else {
+                expired.accept(new PopExpired(delivery.receipt(), !delivery.isSuspended(), false));
+            }
+        }
+        scheduleExpiry();
+    }
+}

@@ -1,0 +1,140 @@
+package io.waystation.broker.group.pop;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Refusal.Reason;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.format.EntryCodec;
+import io.waystation.broker.group.format.PopCodec;
+import io.waystation.broker.group.format.PopDelivery;
+import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.format.RequestMode;
+import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.produce.SendEffect;
+import io.waystation.broker.group.produce.SendWriter;
+import io.waystation.broker.group.state.GroupState;
+import io.waystation.broker.group.state.Overlay;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.EntryKind;
+
+import java.util.List;
+
+/** Writes changes to open POP deliveries and to request modes. Confined to the group's executor. */
+final class PopWriter {
+    static final Refusal RECEIPT_UNKNOWN =
+            new Refusal(
+                    Reason.RECEIPT_UNKNOWN,
+                    "the message is already acknowledged, or its invisibility has expired");
+
+    private final GroupState state;
+    private final Overlay overlay;
+    private final BatchPipeline pipeline;
+    private final SendWriter sends;
+    private final NodeClock clock;
+
+    PopWriter(
+            GroupState state,
+            Overlay overlay,
+            BatchPipeline pipeline,
+            SendWriter sends,
+            NodeClock clock) {
+        this.state = state;
+        this.overlay = overlay;
+        this.pipeline = pipeline;
+        this.sends = sends;
+        this.clock = clock;
+    }
+
+    /** Restarts a delivery's invisible time, and replies with the POP time of its new receipt. */
+    void changeInvisible(
+            PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply) {
+        if (pipeline.isFull()) {
+            reply.refused(busy());
+            return;
+        }
+        int length = PopCodec.invisibleLength(receipt.group());
+        BatchBuilder batch = pipeline.open(length);
+        PopDelivery delivery = overlay.delivery(receipt);
+        if (delivery == null) {
+            reply.refused(RECEIPT_UNKNOWN);
+            return;
+        }
+        long popTimeMs = Math.max(clock.wallMs(), receipt.popTimeMs() + 1);
+        putInvisible(batch, overlay, delivery.renewed(popTimeMs, invisibleMs, suspends));
+        pipeline.complete(reply.with(popTimeMs));
+    }
+
+    static void putInvisible(BatchBuilder batch, Overlay overlay, PopDelivery next) {
+        long position = batch.nextPosition();
+        int length = PopCodec.invisibleLength(next.receipt().group());
+        PopCodec.putInvisible(
+                batch.beginEntry(EntryKind.POP_INVISIBLE, EntryCodec.VERSION, length), next);
+        batch.endEntry();
+        overlay.putDelivery(next.receipt(), next, position);
+    }
+
+    /**
+     * Writes a retry or dead-letter message and settles the delivery in the same record. Refused if
+     * the delivery is already settled.
+     */
+    void replace(PopReceipt receipt, SendCommand message) {
+        if (pipeline.isFull()) {
+            message.refused(busy());
+            return;
+        }
+        message.setEffect(new Settlement(receipt));
+        sends.send(message);
+    }
+
+    void putMode(RequestMode mode, Completion completion) {
+        if (mode.equals(state.pops().mode(mode.group(), mode.topic()))) {
+            pipeline.completeAfterCommit(completion);
+            return;
+        }
+        int length = PopCodec.modeLength(mode);
+        BatchBuilder batch = pipeline.open(length);
+        PopCodec.putMode(
+                batch.beginEntry(EntryKind.REQUEST_MODE, EntryCodec.VERSION, length), mode);
+        batch.endEntry();
+        pipeline.complete(completion);
+    }
+
+    static void putSettled(BatchBuilder batch, String group, List<PopReceipt> receipts) {
+        int length = PopCodec.receiptsLength(group, receipts.size());
+        PopCodec.putReceipts(
+                batch.beginEntry(EntryKind.POP_SETTLED, EntryCodec.VERSION, length),
+                group,
+                receipts);
+        batch.endEntry();
+    }
+
+    private static Refusal busy() {
+        return new Refusal(Reason.BUSY, "too many uncommitted writes");
+    }
+
+    private final class Settlement implements SendEffect {
+        private final PopReceipt receipt;
+
+        Settlement(PopReceipt receipt) {
+            this.receipt = receipt;
+        }
+
+        @Override
+        public int lengthMax() {
+            return PopCodec.receiptsLength(receipt.group(), 1);
+        }
+
+        @Override
+        public boolean isObsolete() {
+            return overlay.delivery(receipt) == null;
+        }
+
+        @Override
+        public void write(BatchBuilder batch) {
+            overlay.putDelivery(receipt, null, batch.nextPosition());
+            putSettled(batch, receipt.group(), List.of(receipt));
+        }
+    }
+}

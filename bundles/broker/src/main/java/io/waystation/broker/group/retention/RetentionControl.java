@@ -1,0 +1,53 @@
+package io.waystation.broker.group.retention;
+
+import io.waystation.broker.group.command.CommandDispatcher;
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.health.DiskUsage;
+
+/** An operator's retention commands. Thread-safe; a replica that is not master refuses them. */
+public final class RetentionControl {
+    private final RetentionWriter writer;
+    private final CommandDispatcher dispatcher;
+
+    public RetentionControl(RetentionWriter writer, CommandDispatcher dispatcher) {
+        this.writer = writer;
+        this.dispatcher = dispatcher;
+    }
+
+    /** Reports the state of retention, and what the other commands would delete. */
+    public void status(Reply<RetentionStatus> reply) {
+        dispatcher.post(() -> reply.done(writer.status()), reply::refused);
+    }
+
+    /**
+     * Deletes the oldest messages, read or not, until the disk is below the alarm threshold.
+     *
+     * @param positionMax the previewed {@link RetentionStatus#releasePosition}; nothing after it is
+     *     deleted, which makes the command idempotent
+     */
+    public void release(long positionMax, Completion completion) {
+        dispatcher.post(() -> writer.release(positionMax, completion), completion::refused);
+    }
+
+    /** Sets the usage of the fullest disk among the in-sync slaves. */
+    public void reportSlaveDisk(DiskUsage usage) {
+        dispatcher.post(() -> writer.slaveDisk(usage), refusal -> {});
+    }
+
+    /** Confirms the clock, which ends a pause of age retention. Idempotent. */
+    public void resume(Completion completion) {
+        dispatcher.post(() -> writer.resume(completion), completion::refused);
+    }
+
+    /** Returns whether the clock has jumped and is unconfirmed. Call on the master's executor. */
+    public boolean isClockSuspect() {
+        writer.clockGuard().poll();
+        return writer.clockGuard().isPaused();
+    }
+
+    /** Returns how many unread messages the group has deleted; current only on the master. */
+    public long unreadDeleted() {
+        return writer.unreadDeleted();
+    }
+}

@@ -1,0 +1,20 @@
+package io.waystation.broker.group.retention;
+
+/**
+ * Receives the results of retention. Called on the group's executor; implementations must not block
+ * or throw.
+ */
+public interface RetentionListener {
+    /**
+     * Called when the log cannot be trimmed further, because copying its scheduled and half
+     * messages to the state would exceed their quota.
+     *
+     * @param copiedBytes the total size of the messages already copied
+     */
+    void onTrimHeld(long copiedBytes);
+
+    /** Called on the master, at a limited rate, when retention has deleted messages. */
+    default void onTrimmed(TrimSummary trimmed) {
+        // Only hosts that report to operators need this event.
+    }
+}

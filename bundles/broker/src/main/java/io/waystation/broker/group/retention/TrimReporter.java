@@ -1,0 +1,88 @@
+package io.waystation.broker.group.retention;
+
+import io.waystation.broker.group.retention.TrimSummary.Cause;
+import io.waystation.spi.env.NodeClock;
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.GroupStore;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reports what retention has deleted, so that messages never disappear unnoticed. A trim with a new
+ * cause is reported immediately; further trims are summarized once an hour. Confined to the group's
+ * executor.
+ */
+final class TrimReporter {
+    private static final long REPORT_INTERVAL_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final RetentionListener listener;
+    private final GroupStore store;
+    private final NodeClock clock;
+    private final Set<Cause> causes = EnumSet.noneOf(Cause.class);
+    private final Set<Cause> reportedCauses = EnumSet.noneOf(Cause.class);
+    private long bytes;
+    private long reportedNs;
+
+    TrimReporter(RetentionListener listener, GroupStore store, NodeClock clock) {
+        this.listener = listener;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /** Returns a task that reports a trim, to be run once the trim is committed. */
+    Runnable reportTask(long from, long to, Cause cause) {
+        if (!mayHaveMessages(from, to)) {
+            return () -> {};
+        }
+        return () -> {
+            bytes += to - from;
+            causes.add(cause);
+            reportIfDue();
+        };
+    }
+
+    /**
+     * Returns whether a range of the log may contain messages, rather than only metadata entries.
+     */
+    private boolean mayHaveMessages(long from, long to) {
+        MessageLog log = store.log();
+        long index = log.indexOf(from);
+        for (LogFrame frame = log.read(index); frame != null; frame = log.read(index)) {
+            if (frame.kind() == FrameKind.RECORD) {
+                BatchRecord record = BatchRecord.of(frame.payload());
+                if (record.endPosition() > to) {
+                    return false;
+                }
+                if (record.contains(EntryKind.MESSAGE)) {
+                    return true;
+                }
+            }
+            index++;
+        }
+        return index <= log.bounds().lastIndex();
+    }
+
+    /**
+     * Reports the accumulated trims if they have a new cause or the report interval has elapsed.
+     */
+    void reportIfDue() {
+        long now = clock.monotonicNs();
+        boolean isDue =
+                !reportedCauses.containsAll(causes) || now - reportedNs >= REPORT_INTERVAL_NS;
+        if (causes.isEmpty() || !isDue) {
+            return;
+        }
+        listener.onTrimmed(new TrimSummary(bytes, store.finder().earliestStoreTimeMs(), causes));
+        reportedNs = now;
+        reportedCauses.clear();
+        reportedCauses.addAll(causes);
+        causes.clear();
+        bytes = 0;
+    }
+}

@@ -1,0 +1,42 @@
+package io.waystation.broker.group.state;
+
+import io.waystation.broker.group.site.SiteState;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.log.MessageLog;
+import io.waystation.spi.store.GroupStore;
+
+import java.util.List;
+
+/**
+ * Applies frames that are known to be committed to a store that no group uses yet. Not thread-safe.
+ */
+public final class LogReplay {
+    private final MessageLog log;
+    private final Applier applier;
+
+    /** Applies all frames that the store's log already holds. */
+    public LogReplay(GroupStore store) {
+        GroupState state = new GroupState(new PendingState(store));
+        state.load(store.state());
+        log = store.log();
+        applier = new Applier(store, state, new SiteState(store));
+        applyAll();
+    }
+
+    /**
+     * Appends and applies a frame unless the log has its index. Fails as {@link
+     * MessageLog#append(List)} does.
+     */
+    public void add(LogFrame frame) {
+        if (frame.index() > log.bounds().lastIndex()) {
+            log.append(List.of(frame));
+            applyAll();
+        }
+    }
+
+    private void applyAll() {
+        while (applier.appliedIndex() < log.bounds().lastIndex()) {
+            applier.applyNext();
+        }
+    }
+}

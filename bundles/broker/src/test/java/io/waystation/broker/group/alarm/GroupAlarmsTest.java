@@ -1,0 +1,54 @@
+package io.waystation.broker.group.alarm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.broker.group.GroupFixture;
+import io.waystation.spi.Term;
+import io.waystation.spi.alarm.ReplicaAlarm;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+final class GroupAlarmsTest {
+    private final GroupFixture group = new GroupFixture().started();
+    private final GroupAlarms alarms = group.engine.alarms();
+
+    private static ReplicaAlarm alarm(String kind) {
+        return new ReplicaAlarm(kind, "", 0, "text");
+    }
+
+    private List<String> kinds() {
+        return alarms.list().stream().map(ReplicaAlarm::kind).toList();
+    }
+
+    @Test
+    void alarmsEndWithTheirScope() {
+        alarms.raise(alarm("EVENT"), 2_000);
+        alarms.raise(alarm("STATE"));
+        alarms.ofMaster().raise(alarm("MASTER"));
+        group.listener().alarms().raise(alarm("STRATEGY"));
+        assertEquals(List.of("EVENT", "STATE", "MASTER", "STRATEGY"), kinds());
+
+        group.advanceMs(2_000);
+        assertEquals(List.of("STATE", "MASTER", "STRATEGY"), kinds());
+        group.listener().onSlave(Term.NONE, null);
+        group.executor.run();
+        assertEquals(List.of("STATE", "STRATEGY"), kinds());
+        group.engine.detach();
+        group.executor.run();
+        assertEquals(List.of("STATE"), kinds());
+        alarms.clear("STATE", "");
+        assertEquals(List.of(), kinds());
+    }
+
+    @Test
+    void oneKindDoesNotCrowdOutOthers() {
+        for (int i = 0; i < 150; i++) {
+            alarms.raise(new ReplicaAlarm("MANY", "s" + i, 0, "text"));
+        }
+        alarms.raise(alarm("OTHER"));
+        assertEquals(101, kinds().size());
+        assertEquals("OTHER", kinds().getLast());
+    }
+}

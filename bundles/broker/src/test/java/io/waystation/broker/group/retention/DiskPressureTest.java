@@ -1,0 +1,283 @@
+package io.waystation.broker.group.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.broker.group.GroupFixture;
+import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.broker.group.pop.PopFixture;
+import io.waystation.broker.group.pop.PopProbe;
+import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.spi.alarm.ReplicaAlarm;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Tests what a group deletes, refuses and reports as its disk fills up. */
+final class DiskPressureTest extends PopFixture {
+    private static final int DEFAULT = GroupSetup.Retention.CONSUMED_ONLY;
+    private static final long DISK_BYTES = 10_000_000;
+
+    @Test
+    void deletesOnlyConsumedMessagesAndNamesTheGroupThatHoldsTheRest() {
+        start(0, DEFAULT);
+        send("T", 620);
+        consume("fast", "T", 620);
+        consume("slow", "T", 20);
+        fillTo(81);
+        assertEquals(620, remaining("T"));
+        assertEquals(List.of("slow"), subjects("DISK_PRESSURE"), "before anything is deleted");
+
+        fillTo(86);
+        assertEquals(600, remaining("T"));
+        consume("slow", "T", 620);
+        fillTo(86);
+        assertTrue(remaining("T") < 600 && remaining("T") > 300, "only what the disk needs");
+        assertEquals(List.of(), group.engine.alarms().list());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"never-consumed", "%DLQ%g"})
+    void keepsTopicsWithoutAConsumerUntilTheyAreDeleted(String topic) {
+        start(0, DEFAULT);
+        send(topic, 1);
+        send("T", 200);
+        consume("g", "T", 200);
+        fillTo(86);
+        assertEquals(1, remaining(topic));
+        assertTrue(group.engine.alarms().list().getFirst().message().contains(topic));
+
+        group.engine.deleteTopic(topic, group.completion(""));
+        fillTo(86);
+        assertTrue(remaining("T") < 200);
+    }
+
+    @Test
+    void keepsMessagesThatArePoppedButNotAcknowledged() {
+        start(0, DEFAULT);
+        send("T", 200);
+        acknowledge(pop(PopProbe.unordered(32, 3_600_000, 0)).receipts().subList(0, 5));
+        fillTo(86);
+        assertEquals(195, remaining("T"));
+    }
+
+    @Test
+    void consumersKeepWorkingWhileSendsAreRefused() {
+        start(0, DEFAULT);
+        send("T", 3);
+        fillTo(96);
+        group.drainEvents();
+        send("T", 1);
+        assertEquals(List.of("refused DISK_FULL"), group.drainEvents());
+
+        acknowledge(pop(2).receipts().subList(0, 1));
+        long dueMs = group.environment.wallMs() + 5_000;
+        group.send("%RETRY%push", 0, List.of(GroupFixture.draft("again", "").deliverAt(dueMs)));
+        send("%DLQ%push", 1);
+        consume("push", "T", 2);
+        group.advanceMs(INVISIBLE_MS + 1_000);
+        assertEquals(
+                List.of(1, 1, 1),
+                List.of(remaining("%RETRY%push"), remaining("%DLQ%push"), remaining("%RETRY%g_T")));
+        assertEquals(2, offset());
+        assertEquals(2, group.engine.view().offset("push", queue()));
+        assertEquals(List.of(""), subjects("DISK_FULL"));
+
+        fillTo(99);
+        send("%DLQ%push", 1);
+        assertEquals(1, remaining("%DLQ%push"), "the rest of the reserve is for offsets and trims");
+        fillTo(50);
+        assertEquals(List.of(), subjects("DISK_FULL"));
+    }
+
+    @Test
+    void anExplicitLimitDeletesUnreadMessagesAfterAWarning() {
+        start(0, 85);
+        send("T", 600);
+        consume("slow", "T", 10);
+        fillTo(81);
+        assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
+        fillTo(86);
+        assertTrue(remaining("T") < 590);
+        assertEquals(List.of("slow"), subjects("UNREAD_DELETED"));
+    }
+
+    @Test
+    void ageStillAppliesAfterAWarning() {
+        start(3_600_000, DEFAULT);
+        send("T", 10);
+        consume("a", "T", 4);
+        consume("b", "T", 7);
+        consume("c", "T", 10);
+        group.advanceMs(3_400_000);
+        assertEquals(10, remaining("T"));
+        assertEquals(List.of("a", "b"), subjects("UNREAD_EXPIRING"));
+
+        group.advanceMs(400_000);
+        assertEquals(0, remaining("T"));
+        assertEquals(
+                List.of("UNREAD_DELETED a 6", "UNREAD_DELETED b 3"),
+                group.engine.alarms().list().stream()
+                        .map(alarm -> alarm.kind() + " " + alarm.subject() + " " + alarm.value())
+                        .toList());
+    }
+
+    @Test
+    void releasingSpaceDeletesNoMoreThanWasPreviewedAndCountsIt() {
+        start(0, DEFAULT);
+        send("T", 600);
+        consume("a", "T", 10);
+        consume("b", "T", 20);
+        fillTo(82);
+        RetentionStatus preview = status();
+        assertTrue(preview.releaseBytes() >= DISK_BYTES / 50, preview::toString);
+
+        fillTo(90);
+        release(preview.releasePosition());
+        release(preview.releasePosition());
+        assertEquals(590 - preview.onRelease().messages(), remaining("T"));
+        restart(group.store.withLogOnly());
+        assertEquals(preview.onRelease().messages(), status().unreadDeleted());
+
+        release(Long.MAX_VALUE);
+        assertEquals(590 - preview.onRelease().messages(), remaining("T"), "the disk has room");
+    }
+
+    @Test
+    void namesAHoldAndDoesNotReleaseItsSpace() {
+        start(0, DEFAULT);
+        group.engine.trimHolds().put("a mirror", (wanted, isDiskPressure) -> 0);
+        send("T", 10);
+        consume("g", "T", 10);
+        fillTo(86);
+        assertEquals(List.of("a mirror"), subjects("DISK_PRESSURE"));
+        group.drainEvents();
+        release(Long.MAX_VALUE);
+        assertEquals(List.of("release refused INVALID"), group.drainEvents());
+        assertEquals(10, remaining("T"));
+
+        group.engine.trimHolds().remove("a mirror");
+        fillTo(82);
+        assertEquals(List.of(), subjects("DISK_PRESSURE"));
+    }
+
+    @Test
+    void aTopicThatAHoldTracksNeedsNoConsumerGroup() {
+        start(0, DEFAULT);
+        group.engine.trimHolds().setTrackedTopics("linked"::equals);
+        send("linked", 10);
+        send("T", 10);
+        fillTo(86);
+        assertEquals(List.of(0, 10), List.of(remaining("linked"), remaining("T")));
+    }
+
+    @Test
+    void aDamagedIndexHoldsTheDiskLimitButNotTheAgeLimit() {
+        start(600_000, DEFAULT);
+        send("T", 10);
+        group.store.damage(queue());
+        fillTo(86);
+        assertEquals(0, group.store.queue(queue()).minOffset());
+        group.advanceMs(700_000);
+        assertEquals(10, group.store.queue(queue()).minOffset());
+    }
+
+    @Test
+    void aSlavesDiskDeletesOnlyConsumedMessagesAndRaisesTheAlarm() {
+        start(0, DEFAULT);
+        send("T", 620);
+        consume("slow", "T", 20);
+        group.engine.retentionControl().reportSlaveDisk(new DiskUsage(DISK_BYTES, 0));
+        fillTo(10);
+        assertEquals(600, remaining("T"));
+        assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
+    }
+
+    @Test
+    void anExplicitLimitAppliesOnlyToTheMastersDisk() {
+        start(0, 85);
+        send("T", 600);
+        group.engine
+                .retentionControl()
+                .reportSlaveDisk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * 14));
+        fillTo(10);
+        assertEquals(600, remaining("T"));
+    }
+
+    @Test
+    void reservedBlocksAreNotUsedSpace() {
+        assertEquals(25, DiskUsage.of(1_000, 950, 150).percent());
+    }
+
+    private void release(long position) {
+        group.engine.retentionControl().release(position, group.completion("release"));
+        group.executor.run();
+    }
+
+    private RetentionStatus status() {
+        List<RetentionStatus> result = new ArrayList<>();
+        group.engine
+                .retentionControl()
+                .status(
+                        new Reply<>() {
+                            @Override
+                            public void done(RetentionStatus status) {
+                                result.add(status);
+                            }
+
+                            @Override
+                            public void refused(Refusal refusal) {
+                                throw new AssertionError(refusal);
+                            }
+                        });
+        group.executor.run();
+        return result.getFirst();
+    }
+
+    private void start(long ageMs, int diskPercent) {
+        group =
+                new GroupFixture(
+                                new MemoryGroupStore(),
+                                true,
+                                new GroupSetup.Retention(ageMs, 0, diskPercent))
+                        .started();
+    }
+
+    private void send(String topic, int count) {
+        for (int i = 0; i < count; i++) {
+            group.send(topic, 0, "x".repeat(1_000));
+            group.executor.run();
+        }
+    }
+
+    private void consume(String consumerGroup, String topic, long offset) {
+        long queue = Objects.requireNonNull(group.engine.view().topic(topic)).queue(0);
+        group.engine.updateOffsets(
+                consumerGroup, new long[] {queue}, new long[] {offset}, group.completion(""));
+        group.executor.run();
+    }
+
+    private void fillTo(int percent) {
+        group.disk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * (100 - percent)));
+        group.advanceMs(60_000);
+    }
+
+    private int remaining(String topic) {
+        return group.bodies(topic, 0).size();
+    }
+
+    private List<String> subjects(String kind) {
+        return group.engine.alarms().list().stream()
+                .filter(alarm -> alarm.kind().equals(kind))
+                .map(ReplicaAlarm::subject)
+                .toList();
+    }
+}
