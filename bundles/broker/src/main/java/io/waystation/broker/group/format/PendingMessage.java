@@ -113,11 +113,15 @@ public final class PendingMessage {
          * added as properties if they fit.
          */
         public MessageDraft toDiscardedDraft() {
+            ByteBuffer original = draft.properties();
+            // A sender may omit the separator after its last property.
+            boolean isTerminated =
+                    !original.hasRemaining() || original.get(original.limit() - 1) == VALUE_END;
             byte[] destination =
-                    ("REAL_TOPIC" + NAME_END + topic + VALUE_END)
+                    (isTerminated ? "" : String.valueOf(VALUE_END))
+                            .concat("REAL_TOPIC" + NAME_END + topic + VALUE_END)
                             .concat("REAL_QID" + NAME_END + queueId + VALUE_END)
                             .getBytes(StandardCharsets.UTF_8);
-            ByteBuffer original = draft.properties();
             ByteBuffer extended = ByteBuffer.allocate(original.remaining() + destination.length);
             extended.put(original.duplicate()).put(destination).flip();
             boolean isTooLong = extended.limit() > Short.MAX_VALUE;
