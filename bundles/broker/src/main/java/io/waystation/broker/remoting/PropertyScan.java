@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class PropertyScan {
     /** The property in which ONS clients set the delivery time, in milliseconds since the epoch. */
-    static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
+    public static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
 
     private static final byte NAME_END = 1;
     private static final byte VALUE_END = 2;

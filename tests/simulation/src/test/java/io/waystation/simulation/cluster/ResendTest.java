@@ -77,6 +77,20 @@ class ResendTest {
     }
 
     @Test
+    void aMessageWithAStartDeliverTimeIsNeverADuplicate(@TempDir Path directory) throws Exception {
+        String overdue = properties("__STARTDELIVERTIME", "1");
+        try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
+            try (RawClient client = connect(brokers)) {
+                assertEquals(0, RawClient.offset(client.send(TOPIC, "a", overdue)));
+            }
+            brokers.kill(brokers.awaitSettled());
+            try (RawClient client = connect(brokers)) {
+                assertEquals(1, RawClient.offset(client.send(TOPIC, "a", overdue)));
+            }
+        }
+    }
+
+    @Test
     void aDuplicateIsRefusedBelowMinInSync(@TempDir Path directory) throws Exception {
         try (ThreeBrokers brokers = new ThreeBrokers(directory, SyncStrategy::new)) {
             try (RawClient client = connect(brokers)) {

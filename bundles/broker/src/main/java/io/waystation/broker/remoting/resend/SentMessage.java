@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.resend;
 
+import io.waystation.broker.remoting.PropertyScan;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.message.BatchBody;
@@ -83,7 +84,8 @@ record SentMessage(
                         PropertyName.DELAY,
                         PropertyName.TIMER_DELAY_SEC,
                         PropertyName.TIMER_DELAY_MS,
-                        PropertyName.TIMER_DELIVER_MS)
+                        PropertyName.TIMER_DELIVER_MS,
+                        PropertyScan.START_DELIVER_TIME)
                 .anyMatch(properties::containsKey);
     }
 }
