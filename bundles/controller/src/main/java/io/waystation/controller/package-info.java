@@ -68,8 +68,8 @@
  * <p>This package is the state machine. Its commands form one sealed type, so they share it. {@code
  * lease}, {@code election} and {@code recovery} hold the rules around it, and {@code options}
  * validates the configuration. {@code protocol} exchanges messages between replicas and voters,
- * {@code node} connects all of this to threads, Raft and files, and {@code admin} has the services
- * for other bundles.
+ * {@code node} connects all of this to threads, Raft and files, {@code metadata} publishes the
+ * state to listeners on each node, and {@code admin} has the services for other bundles.
  */
 @Export
 @Version("0.1.0")

@@ -1,11 +1,14 @@
 package io.waystation.controller.node;
 
 import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.ControllerView;
 import io.waystation.controller.admin.KeyValueStore;
 import io.waystation.controller.admin.LocalVoter;
 import io.waystation.controller.admin.LocalVoterState;
 import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.admin.MetadataSource;
 import io.waystation.controller.admin.TopologyAdmin;
+import io.waystation.controller.metadata.MetadataLoader;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftTimes;
 import io.waystation.spi.NodeId;
@@ -63,7 +66,7 @@ public final class ControllerComponent {
     }
 
     private final ControllerNode node;
-    private final TopologySync sync;
+    private final MetadataLoader metadata;
     private final LeaderWatch leader;
     private final List<ServiceRegistration<?>> services;
 
@@ -101,8 +104,17 @@ public final class ControllerComponent {
                         RaftTimes.DEFAULT,
                         environment,
                         BootClock.of(environment.clock()));
-        sync = new TopologySync(topology, node.mastership(), peers, environment);
-        leader = new LeaderWatch(node.mastership().admin(), context, environment);
+        MastershipAdmin admin = node.mastership().admin();
+        metadata =
+                new MetadataLoader(
+                        () -> admin.view().thenApply(ControllerView::state), environment);
+        leader = new LeaderWatch(context);
+        metadata.subscribe("the leader status", leader);
+        metadata.subscribe(
+                "the topology",
+                new TopologySync(
+                        topology, node.mastership().topology(), peers, environment.features()));
+        metadata.start();
         services =
                 List.of(
                         context.registerService(
@@ -114,21 +126,21 @@ public final class ControllerComponent {
                         context.registerService(NodeAlarmSource.class, node.health(), null),
                         context.registerService(DiskUser.class, node.diskUser(), null),
                         context.registerService(MastershipProvider.class, node.mastership(), null),
-                        context.registerService(
-                                MastershipAdmin.class, node.mastership().admin(), null),
+                        context.registerService(MastershipAdmin.class, admin, null),
                         context.registerService(
                                 ConfigurationDocument.class,
                                 node.mastership().configuration(),
                                 null),
                         context.registerService(
-                                KeyValueStore.class, node.mastership().keyValues(), null));
+                                KeyValueStore.class, node.mastership().keyValues(), null),
+                        context.registerService(MetadataSource.class, metadata, null));
     }
 
     @Deactivate
     public void close() {
         services.forEach(ServiceRegistration::unregister);
+        metadata.close();
         leader.close();
-        sync.close();
         node.close();
     }
 }

@@ -1,8 +1,7 @@
 package io.waystation.controller.node;
 
-import io.waystation.controller.admin.MastershipAdmin;
-import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.env.SerialExecutor;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSnapshot;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -10,44 +9,36 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Reports a problem to {@code waystation status} while no controller leader responds to this node,
  * including the time before the first response. Each poll waits longer than an ordinary leader
  * election takes, so such an election is not reported. Thread-safe.
  */
-final class LeaderWatch implements AutoCloseable {
-    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int TASKS_MAX = 4;
+final class LeaderWatch implements MetadataListener, AutoCloseable {
     private static final String PROBLEM =
             "no controller leader responds, so failover is unavailable: start a majority of the"
                     + " voters or, if they have lost their data, see 'waystation cluster recover"
                     + " --help'";
 
-    private final MastershipAdmin controller;
     private final BundleContext context;
-    private final SerialExecutor executor;
+
     private @Nullable ServiceRegistration<LeaderWatch> problem;
     private boolean isClosed;
 
-    LeaderWatch(MastershipAdmin controller, BundleContext context, NodeEnvironment environment) {
-        this.controller = controller;
+    LeaderWatch(BundleContext context) {
         this.context = context;
-        executor = environment.executor("leader-watch", TASKS_MAX);
         report(true);
-        executor.execute(this::poll);
     }
 
-    private void poll() {
-        controller
-                .view()
-                .whenCompleteAsync(
-                        (_, failure) -> {
-                            report(failure != null);
-                            executor.schedule(INTERVAL_NS, this::poll);
-                        },
-                        executor::execute);
+    @Override
+    public void onSnapshot(MetadataSnapshot snapshot) {
+        report(false);
+    }
+
+    @Override
+    public void onNoLeader() {
+        report(true);
     }
 
     private synchronized void report(boolean hasProblem) {
@@ -64,11 +55,8 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        synchronized (this) {
-            isClosed = true;
-            report(false);
-        }
-        executor.close();
+    public synchronized void close() {
+        isClosed = true;
+        report(false);
     }
 }

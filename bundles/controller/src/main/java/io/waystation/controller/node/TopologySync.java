@@ -3,11 +3,11 @@ package io.waystation.controller.node;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.TopologyRules;
-import io.waystation.controller.protocol.NodeMastership;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSnapshot;
+import io.waystation.controller.admin.TopologyAdmin;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.topology.Topology;
 import io.waystation.spi.transport.PeerDirectory;
 
@@ -17,85 +17,77 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Registers this node with the controller and keeps its copy of the topology current. It changes
- * nothing below feature level 2. Runs on its own executor.
+ * nothing below feature level 2. Not thread-safe.
  */
-final class TopologySync implements AutoCloseable {
+final class TopologySync implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(TopologySync.class);
-    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int TASKS_MAX = 16;
 
     private final LocalTopology local;
-    private final NodeMastership controller;
+    private final TopologyAdmin controller;
     private final PeerDirectory peers;
     private final ClusterFeatures features;
-    private final SerialExecutor executor;
+    private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(Topology.EMPTY);
     private String lastProblem = "";
 
     TopologySync(
             LocalTopology local,
-            NodeMastership controller,
+            TopologyAdmin controller,
             PeerDirectory peers,
-            NodeEnvironment environment) {
+            ClusterFeatures features) {
         this.local = local;
         this.controller = controller;
         this.peers = peers;
-        features = environment.features();
+        this.features = features;
         peers.forget(local.current().removedNodes());
-        executor = environment.executor("topology", TASKS_MAX);
-        executor.execute(this::poll);
     }
 
-    private void poll() {
+    @Override
+    public void onSnapshot(MetadataSnapshot snapshot) {
         // A cluster has an id only from feature level 2 on.
         if (features.clusterId().isEmpty() && !features.isRejoining()) {
-            executor.schedule(INTERVAL_NS, this::poll);
             return;
         }
-        controller
-                .admin()
-                .view()
-                .thenComposeAsync(view -> follow(view.state()), executor::execute)
-                .whenCompleteAsync(
-                        (_, failure) -> {
-                            if (failure != null) {
-                                LOG.debug(
-                                        "Failed to synchronize the topology: {}",
-                                        failure.toString());
-                            }
-                            executor.schedule(INTERVAL_NS, this::poll);
-                        },
-                        executor::execute);
+        peers.followController(snapshot.topology().clusterId());
+        features.clusterId().ifPresent(cluster -> reconcile(snapshot.state(), cluster));
     }
 
-    private CompletionStage<?> follow(ControllerState state) {
-        peers.followController(state.topology().clusterId());
-        Optional<ClusterId> cluster = features.clusterId();
-        return cluster.isEmpty()
-                ? CompletableFuture.completedStage(state)
-                : reconcile(state, cluster.get());
-    }
-
-    private CompletionStage<?> reconcile(ControllerState state, ClusterId cluster) {
-        String author = local.self().id().value();
+    private void reconcile(ControllerState state, ClusterId cluster) {
         Topology copy = local.current();
         if (copy.clusterId().equals(cluster.value())
                 && copy.revision() > state.topology().revision()) {
             // This has no effect if the response merely came from a deposed leader.
-            return controller.topology().change(author, new TopologyChange.Restore(copy));
+            submit(new TopologyChange.Restore(copy));
+            return;
         }
         adopt(state.topology());
         TopologyChange register =
                 new TopologyChange.RegisterNode(cluster.value(), local.self(), local.seeds());
         Optional<String> refusal = TopologyRules.refusal(state, register);
         refusal.ifPresent(this::report);
-        return refusal.isPresent() || TopologyRules.isApplied(state, register)
-                ? CompletableFuture.completedStage(state)
-                : controller.topology().change(author, register);
+        if (refusal.isEmpty() && !TopologyRules.isApplied(state, register)) {
+            submit(register);
+        }
+    }
+
+    /** Submits a change unless one is in flight. A later snapshot shows whether it is still due. */
+    private void submit(TopologyChange change) {
+        if (lastChange.isDone()) {
+            lastChange =
+                    controller
+                            .change(local.self().id().value(), change)
+                            .whenComplete(
+                                    (_, failure) -> {
+                                        if (failure != null) {
+                                            LOG.debug(
+                                                    "Failed to synchronize the topology: {}",
+                                                    failure.toString());
+                                        }
+                                    })
+                            .toCompletableFuture();
+        }
     }
 
     private void adopt(Topology topology) {
@@ -114,10 +106,5 @@ final class TopologySync implements AutoCloseable {
             LOG.warn("{}", problem);
         }
         lastProblem = problem;
-    }
-
-    @Override
-    public void close() {
-        executor.close();
     }
 }

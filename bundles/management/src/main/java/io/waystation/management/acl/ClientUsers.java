@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Manages client users, their keys and their permissions on behalf of one operator. Changes take
- * effect on every node within three seconds. Thread-safe.
+ * effect on every connected node before they are confirmed. Thread-safe.
  */
 public final class ClientUsers {
 

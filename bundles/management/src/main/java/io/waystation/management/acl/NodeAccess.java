@@ -1,6 +1,9 @@
 package io.waystation.management.acl;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSnapshot;
+import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.ManagementException;
 import io.waystation.management.audit.ClientAudit;
 import io.waystation.management.rpc.NodeCalls;
@@ -32,6 +35,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -72,16 +76,26 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     private final Runnable startManagement;
     private final boolean isStandalone;
     private final ClientAudit audit;
-    private final PeriodicRefresh periodicRefresh =
-            new PeriodicRefresh("client-access", this::refreshPeriodically);
+
+    /** The subscription to the controller's state; empty on a standalone node. */
+    private final Optional<Subscription> subscription;
+
+    /** Reads the console's store. It runs only on a standalone node. */
+    private final PeriodicRefresh standaloneRefresh =
+            new PeriodicRefresh("client-access", this::refreshStandalone);
+
+    /** Whether a restored backup awaited import when the previous snapshot arrived. */
+    private volatile boolean wasRestoring;
+
     private volatile AccessRules rules;
     private volatile Optional<String> lockout = Optional.empty();
     private volatile Optional<Credentials> own = Optional.empty();
 
     // The following fields are guarded by this.
     private Map<String, String> cached;
+    private boolean isWriteDue;
 
-    private Supplier<KeyValues> source;
+    private Supplier<KeyValues> standaloneStore = () -> KeyValues.EMPTY;
 
     /**
      * The node settings that this component reads. Declarative Services maps {@code _} in a method
@@ -99,25 +113,29 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         this(
                 Path.of(settings.data_folder()),
                 settings.cluster_nodes().length == 0,
-                new Controller(context).keyValues()::read,
+                listener -> new Controller(context).subscribe("the client users", listener),
                 () -> NodeCalls.activateHandlers(context));
-        periodicRefresh.start();
+        if (isStandalone) {
+            standaloneRefresh.start();
+        }
     }
 
     /**
      * Creates an instance without starting the periodic refresh.
      *
      * @param data the node's data directory
-     * @param controller reads the controller's key-value store; unused on a standalone node
+     * @param controller subscribes a listener to the controller's state; unused on a standalone
+     *     node
      */
-    NodeAccess(Path data, boolean isStandalone, Supplier<KeyValues> controller) {
+    NodeAccess(
+            Path data, boolean isStandalone, Function<MetadataListener, Subscription> controller) {
         this(data, isStandalone, controller, () -> {});
     }
 
     private NodeAccess(
             Path data,
             boolean isStandalone,
-            Supplier<KeyValues> controller,
+            Function<MetadataListener, Subscription> controller,
             Runnable startManagement) {
         // Other nodes receive this node's audit records only while its management service runs.
         audit =
@@ -129,12 +147,14 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         marker = new AccessMarker(data.resolveSibling(ClientAccess.MARKER));
         cached = read();
         rules = use(cached);
-        if (isRestoring(data)) {
+        wasRestoring = isRestoring(data);
+        if (wasRestoring) {
             write(cached);
         } else if (rules.isOn() && lockout.isEmpty()) {
             marker.set();
         }
-        source = isStandalone ? () -> KeyValues.EMPTY : controller;
+        subscription =
+                isStandalone ? Optional.empty() : Optional.of(controller.apply(this::onSnapshot));
     }
 
     @Override
@@ -186,11 +206,11 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
                 restoreTo(console);
             }
             if (isStandalone) {
-                source = console::current;
+                standaloneStore = console::current;
             }
         }
         if (isStandalone) {
-            periodicRefresh.tryNow();
+            standaloneRefresh.tryNow();
         }
     }
 
@@ -204,8 +224,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         console.restoreLocally(ClientUserChanges.withNode(cached, cached));
     }
 
-    private void refreshPeriodically() {
-        if (isStandalone && lockout.isPresent()) {
+    private void refreshStandalone() {
+        if (lockout.isPresent()) {
             // The management service holds the authoritative copy, and it starts only on demand.
             startManagement.run();
         }
@@ -218,17 +238,44 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
      * @throws ManagementException FAILED if the controller has no leader or the file cannot be
      *     written
      */
-    public synchronized void refresh() {
+    public void refresh() {
         if (isRestoring(data)) {
             return;
         }
-        KeyValues shared = source.get();
+        if (subscription.isEmpty()) {
+            synchronized (this) {
+                apply(standaloneStore.get());
+            }
+            return;
+        }
+        if (wasRestoring) {
+            // The listener skips the first snapshot after a restore.
+            subscription.get().refresh();
+        }
+        subscription.get().refresh();
+    }
+
+    private void onSnapshot(MetadataSnapshot snapshot) {
+        // The snapshot at which the import is first seen to be complete may have been fetched
+        // before it.
+        boolean isRestoring = isRestoring(data);
+        if (!isRestoring && !wasRestoring) {
+            apply(snapshot.keyValues());
+        }
+        wasRestoring = isRestoring;
+    }
+
+    private synchronized void apply(KeyValues shared) {
         Map<String, String> now = StoredClientUsers.of(shared.values());
         // At revision 0, a formerly standalone node has yet to import its users into the cluster.
         if (shared.revision() > 0 && !now.equals(cached)) {
             rules = use(now);
-            write(now);
             cached = now;
+            isWriteDue = true;
+        }
+        if (isWriteDue) {
+            write(cached);
+            isWriteDue = false;
         }
     }
 
@@ -304,7 +351,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     @Deactivate
     public void close() {
-        periodicRefresh.close();
+        subscription.ifPresent(Subscription::close);
+        standaloneRefresh.close();
         audit.close();
     }
 }

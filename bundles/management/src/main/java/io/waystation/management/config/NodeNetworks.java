@@ -1,10 +1,11 @@
 package io.waystation.management.config;
 
 import io.waystation.controller.Configuration;
-import io.waystation.controller.admin.ConfigurationDocument;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSnapshot;
+import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.ManagementException;
 import io.waystation.management.state.Controller;
-import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.ValueFile;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ZoneNetworks;
@@ -21,8 +22,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Maps client addresses to zones on this node, using its settings and the cluster's configuration
@@ -40,14 +42,15 @@ public final class NodeNetworks implements ClientNetworks {
 
     private final Path cacheFile;
     private final List<String> own;
-    private final Supplier<Configuration> document;
-    private final PeriodicRefresh periodicRefresh =
-            new PeriodicRefresh("client-networks", this::refresh);
+    private final Optional<Subscription> subscription;
     private volatile NetworkTable table;
     private volatile ZoneNetworks networks;
 
-    /** The cached network entries of the document. Guarded by this. */
+    /** The cached network entries of the document. Confined to the listener. */
     private Map<String, String> cached;
+
+    /** Whether the file lacks those entries. Confined to the listener. */
+    private boolean isWriteDue;
 
     /**
      * The node settings that this component reads. Declarative Services maps {@code _} in a method
@@ -68,28 +71,29 @@ public final class NodeNetworks implements ClientNetworks {
                 Path.of(settings.data_folder()),
                 settings.cluster_nodes().length == 0,
                 List.of(settings.zone_networks()),
-                () -> new Controller(context).document(ConfigurationDocument::read));
-        if (settings.cluster_nodes().length > 0) {
-            periodicRefresh.start();
-        }
+                listener -> new Controller(context).subscribe("the client networks", listener));
     }
 
     /**
-     * Creates an instance without starting the periodic refresh.
+     * Creates an instance, which follows the cluster's document until it is closed.
      *
      * @param data the node's data directory
      * @param isStandalone whether the node is standalone, in which case only its settings apply
      * @param own the node's settings, each as {@code zone@address/bits}
-     * @param document reads the cluster's document; fails while the controller has no leader
+     * @param controller subscribes a listener to the controller's state; unused on a standalone
+     *     node
      */
     NodeNetworks(
-            Path data, boolean isStandalone, List<String> own, Supplier<Configuration> document) {
+            Path data,
+            boolean isStandalone,
+            List<String> own,
+            Function<MetadataListener, Subscription> controller) {
         cacheFile = data.resolve(CACHE_FILE);
         this.own = own;
-        this.document = document;
         cached = isStandalone ? Map.of() : read(cacheFile);
         table = table(cached);
         networks = table.networks();
+        subscription = isStandalone ? Optional.empty() : Optional.of(controller.apply(this::apply));
     }
 
     @Override
@@ -112,14 +116,19 @@ public final class NodeNetworks implements ClientNetworks {
     }
 
     /**
-     * Reloads the networks from the document and persists them if they have changed.
+     * Fetches the document and applies its networks.
      *
      * @throws ManagementException FAILED if the controller has no leader or the file cannot be
      *     written
      */
-    synchronized void refresh() {
+    void refresh() {
+        subscription.ifPresent(Subscription::refresh);
+    }
+
+    /** Applies the document's networks, and persists them if they have changed. */
+    private void apply(MetadataSnapshot snapshot) {
         Map<String, String> now = new TreeMap<>();
-        document.get()
+        snapshot.configuration()
                 .networks()
                 .forEach(
                         (zone, zoneNetworks) ->
@@ -131,14 +140,22 @@ public final class NodeNetworks implements ClientNetworks {
             networks = next.networks();
             table = next;
             LOG.info("Client networks by zone: {}", next.zones());
-            ValueFile.write(cacheFile, now);
             cached = now;
+            isWriteDue = true;
+        }
+        if (isWriteDue) {
+            ValueFile.write(cacheFile, cached);
+            isWriteDue = false;
         }
     }
 
-    /** Refreshes the networks now. A failure is ignored, because the periodic refresh retries. */
+    /** Refreshes the networks now. A failure is ignored, because the next poll retries. */
     public void refreshIfPossible() {
-        periodicRefresh.tryNow();
+        try {
+            refresh();
+        } catch (ManagementException e) {
+            LOG.debug("Failed to refresh the client networks: {}", e.getMessage());
+        }
     }
 
     private Map<String, String> read(Path file) {
@@ -158,6 +175,6 @@ public final class NodeNetworks implements ClientNetworks {
 
     @Deactivate
     public void close() {
-        periodicRefresh.close();
+        subscription.ifPresent(Subscription::close);
     }
 }

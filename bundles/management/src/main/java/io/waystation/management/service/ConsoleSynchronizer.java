@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Holds this node's copy of the state that all consoles share: accounts, settings and audit logs. A
- * background thread keeps the copy up to date. Thread-safe.
+ * Holds this node's copy of the state that all consoles share: accounts, settings and audit logs.
+ * Accounts and settings follow the controller's state, and a background thread exchanges the audit
+ * logs. Thread-safe.
  */
 public final class ConsoleSynchronizer implements AutoCloseable {
 
@@ -32,8 +33,8 @@ public final class ConsoleSynchronizer implements AutoCloseable {
     /** Maximum number of audit records of all nodes together. They take a few hundred megabytes. */
     private static final int AUDIT_RECORDS_MAX = 1_000_000;
 
-    /** The polling interval, which limits how long a change on another node takes to arrive. */
-    private static final long POLL_INTERVAL_MS = 3_000;
+    /** The interval, which limits how long an audit record of another node takes to arrive. */
+    private static final long EXCHANGE_INTERVAL_MS = 3_000;
 
     private static final long CLOSE_S_MAX = 10;
 
@@ -98,24 +99,25 @@ public final class ConsoleSynchronizer implements AutoCloseable {
     }
 
     /**
-     * Starts the periodic exchange of state with the other nodes.
+     * Starts the periodic exchange of audit records with the other nodes.
      *
-     * @param afterPoll runs after each poll
+     * @param afterExchange runs after each exchange
      */
-    void start(Runnable afterPoll) {
+    void start(Runnable afterExchange) {
+        // The task reads accounts and settings, so let it start from current ones.
+        thread.execute(keyValues::refreshIfPossible);
         Future<?> unused =
                 thread.scheduleWithFixedDelay(
                         () -> {
                             try {
                                 exchange.offer();
-                                keyValues.refreshIfPossible();
-                                afterPoll.run();
+                                afterExchange.run();
                             } catch (RuntimeException e) {
                                 LOG.error("Failed to synchronize console state", e);
                             }
                         },
                         0,
-                        POLL_INTERVAL_MS,
+                        EXCHANGE_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
     }
 
@@ -131,6 +133,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        keyValues.close();
         database.close();
     }
 }

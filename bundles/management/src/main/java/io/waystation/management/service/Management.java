@@ -21,7 +21,6 @@ import io.waystation.management.auth.Session;
 import io.waystation.management.auth.SessionRegistry;
 import io.waystation.management.backup.BackupRuns;
 import io.waystation.management.backup.RestoreOrder;
-import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.connect.Cluster;
@@ -42,12 +41,9 @@ import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
 import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.Topology;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -60,9 +56,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -141,6 +135,7 @@ public final class Management {
         Path data = Path.of(settings.data_folder());
         InstantSource clock = InstantSource.system();
         Controller controller = new Controller(context);
+        NodeLookup lookup = new NodeLookup(settings, context);
         shared =
                 new ConsoleSynchronizer(
                         data.resolve("management"),
@@ -165,9 +160,7 @@ public final class Management {
         shared.keyValues().onClusterChange(broadcast::announce);
         cluster =
                 new Cluster(
-                        () -> nameServers(settings, topology.current(), context),
-                        access::own,
-                        transport.tls());
+                        () -> lookup.nameServers(topology.current()), access::own, transport.tls());
         settingsBackup =
                 new SettingsBackup(
                         shared.keyValues(),
@@ -201,7 +194,7 @@ public final class Management {
         resumeToken = new ResumeToken(data, clock);
         parts =
                 new Operator.Parts(
-                        self(settings, context),
+                        lookup.self(),
                         restarts,
                         nodeCalls,
                         upgrade,
@@ -227,7 +220,7 @@ public final class Management {
                         nodeAlarms,
                         new Monitoring(
                                 settings.node_id(),
-                                () -> areRolesRunning(settings, context),
+                                lookup::areRolesRunning,
                                 extensions::reports,
                                 clock),
                         extensions,
@@ -242,7 +235,7 @@ public final class Management {
                         cluster,
                         new GroupReader(cluster, controller),
                         () ->
-                                addresses(settings.node_id(), context).keySet().stream()
+                                lookup.addresses().keySet().stream()
                                         .filter(
                                                 node ->
                                                         !node.equals(settings.node_id())
@@ -317,61 +310,6 @@ public final class Management {
                                         () -> kind.apply(shared.keyValues().current()),
                                         shared::isOnDuty))
                 .toList();
-    }
-
-    private static Nodes.Self self(Settings settings, BundleContext context) {
-        return new Nodes.Self(
-                settings.node_id(),
-                settings.node_zone(),
-                List.of(settings.node_roles()),
-                context.getBundle().getVersion().toString(),
-                () -> addresses(settings.node_id(), context));
-    }
-
-    /** Returns the addresses of all currently known nodes, by id. */
-    private static Map<String, String> addresses(String self, BundleContext context) {
-        ServiceReference<NodeTransport> reference =
-                context.getServiceReference(NodeTransport.class);
-        NodeTransport transport = reference == null ? null : context.getService(reference);
-        if (reference == null || transport == null) {
-            return Map.of(self, "");
-        }
-        try {
-            Map<String, String> addresses = new TreeMap<>();
-            transport.nodes().forEach(node -> addresses.put(node.value(), transport.address(node)));
-            return addresses;
-        } finally {
-            context.ungetService(reference);
-        }
-    }
-
-    private static String nameServers(Settings settings, Topology topology, BundleContext context) {
-        if (settings.nameserver_list().length > 0) {
-            return String.join(";", topology.nameServers(List.of(settings.nameserver_list())));
-        }
-        return services(context, "nameserver").stream()
-                .map(reference -> String.valueOf(reference.getProperty("waystation.endpoint")))
-                .findFirst()
-                .orElse("");
-    }
-
-    private static boolean areRolesRunning(Settings settings, BundleContext context) {
-        return Stream.of(settings.node_roles())
-                .noneMatch(role -> services(context, role).isEmpty());
-    }
-
-    /**
-     * Returns the marker services of a role. A role keeps such a service registered for as long as
-     * it is ready.
-     */
-    private static List<ServiceReference<?>> services(BundleContext context, String role) {
-        try {
-            ServiceReference<?>[] found =
-                    context.getAllServiceReferences(null, "(waystation.role=" + role + ")");
-            return found == null ? List.of() : List.of(found);
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /** Returns this node's metrics and readiness, without a permission check. */

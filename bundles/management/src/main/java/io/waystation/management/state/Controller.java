@@ -3,7 +3,6 @@ package io.waystation.management.state;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.Election;
 import io.waystation.controller.GroupRecord;
-import io.waystation.controller.KeyValues;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.admin.ConfigurationDocument;
 import io.waystation.controller.admin.ControllerView;
@@ -11,6 +10,8 @@ import io.waystation.controller.admin.KeyValueStore;
 import io.waystation.controller.admin.LocalVoter;
 import io.waystation.controller.admin.LocalVoterState;
 import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.controller.admin.TopologyAdmin;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -169,6 +170,20 @@ public final class Controller {
                 "This node is standalone: it is configured by its settings file only");
     }
 
+    static ManagementException startingError() {
+        return new ManagementException(Reason.FAILED, "This node's controller is still starting");
+    }
+
+    /**
+     * Subscribes a listener to the controller's state, now or as soon as the controller has
+     * started. A refresh throws FAILED until then, and while the controller has no leader.
+     *
+     * @param name what the listener keeps current, for the log
+     */
+    public Subscription subscribe(String name, MetadataListener listener) {
+        return new MetadataTracker(context, name, listener);
+    }
+
     /**
      * Returns the controller's shared key-value store. Its calls throw FAILED while the controller
      * has no leader.
@@ -176,23 +191,16 @@ public final class Controller {
     public KeyValueCache.Source keyValues() {
         return new KeyValueCache.Source() {
             @Override
-            public KeyValues read() {
-                return shared(KeyValueStore::read);
+            public Subscription subscribe(MetadataListener listener) {
+                return Controller.this.subscribe("the accounts and settings", listener);
             }
 
             @Override
             public boolean change(long seenRevision, Map<String, String> changes) {
-                return shared(store -> store.change(seenRevision, changes));
+                return call(KeyValueStore.class, store -> store.change(seenRevision, changes))
+                        .orElseThrow(Controller::startingError);
             }
         };
-    }
-
-    private <T> T shared(Function<KeyValueStore, CompletionStage<T>> request) {
-        return call(KeyValueStore.class, request)
-                .orElseThrow(
-                        () ->
-                                new ManagementException(
-                                        Reason.FAILED, "This node's controller is still starting"));
     }
 
     private <S, T> Optional<T> call(Class<S> type, Function<S, CompletionStage<T>> request) {

@@ -3,6 +3,8 @@ package io.waystation.management.state;
 import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.Verdict;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -31,7 +32,7 @@ import java.util.function.Function;
  * <p>A change is fsynced before it takes effect, to a {@link KeyValueFile} and then to H2. The
  * previous release reads and writes only H2, so the higher revision applies at startup.
  */
-public final class KeyValueCache {
+public final class KeyValueCache implements AutoCloseable {
 
     public static final List<String> SCHEMA =
             List.of(
@@ -46,17 +47,20 @@ public final class KeyValueCache {
     private final KeyValueFile file;
     private final Optional<Source> source;
     private final SecureRandom random = new SecureRandom();
-    private final AtomicLong readSequence = new AtomicLong();
+    private final Optional<Subscription> subscription;
     private volatile KeyValues current;
     private volatile Consumer<Set<String>> onClusterChange = _ -> {};
-    private long installedRead;
+
+    /** Whether the latest snapshot was empty, so that the cached values were offered instead. */
+    private volatile boolean isImporting;
 
     /**
      * The authoritative store in the controller. Calls block, and throw FAILED while the controller
      * has no leader.
      */
     public interface Source {
-        KeyValues read();
+        /** Subscribes a listener to the state that contains the store. Does not block. */
+        Subscription subscribe(MetadataListener listener);
 
         /**
          * Applies the changes if the store is still at {@code seenRevision}, and returns false
@@ -66,7 +70,7 @@ public final class KeyValueCache {
     }
 
     /**
-     * Loads the cache.
+     * Loads the cache, which then follows the cluster's store until it is closed.
      *
      * @param database a database with the {@link #SCHEMA}
      * @param source the cluster's store; empty on a standalone node
@@ -76,6 +80,11 @@ public final class KeyValueCache {
         this.source = source;
         file = new KeyValueFile(database.directory().resolve("key-values"));
         current = load();
+        subscription =
+                source.map(
+                        cluster ->
+                                cluster.subscribe(
+                                        snapshot -> apply(snapshot.keyValues(), cluster)));
     }
 
     /**
@@ -96,17 +105,28 @@ public final class KeyValueCache {
      * @throws ManagementException FAILED if the controller has no leader
      */
     public void refresh() {
-        source.ifPresent(
-                cluster -> {
-                    long sequence = readSequence.incrementAndGet();
-                    KeyValues read = cluster.read();
-                    if (read.revision() == 0 && current.revision() > 0) {
-                        LOG.info("Importing this node's accounts and settings into the cluster");
-                        boolean unused = cluster.change(0, current.values());
-                        read = cluster.read();
-                    }
-                    install(sequence, read);
-                });
+        subscription.ifPresent(Subscription::refresh);
+        if (isImporting) {
+            subscription.ifPresent(Subscription::refresh);
+        }
+        if (isImporting) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "The cluster has not imported this node's accounts yet; try again");
+        }
+    }
+
+    private void apply(KeyValues shared, Source cluster) {
+        synchronized (this) {
+            // One step with the installation, so that an empty store never replaces a local change.
+            isImporting = shared.revision() == 0 && current.revision() > 0;
+            if (!isImporting) {
+                install(shared);
+                return;
+            }
+        }
+        LOG.info("Importing this node's accounts and settings into the cluster");
+        boolean unused = cluster.change(0, current.values());
     }
 
     /** Reloads the cache from the controller, and keeps the cached values if that fails. */
@@ -153,7 +173,7 @@ public final class KeyValueCache {
 
     /**
      * Changes values for all consoles if possible. Without a controller leader, the change applies
-     * only on this node, until the next successful refresh overwrites it.
+     * only on this node, until a leader responds again.
      */
     public void changeWithLocalFallback(Function<KeyValues, Map<String, String>> work) {
         try {
@@ -174,7 +194,9 @@ public final class KeyValueCache {
      * has no values at all.
      */
     public synchronized void restoreLocally(Map<String, String> values) {
-        boolean unused = changeLocally(current.revision(), values);
+        if (source.isEmpty() || current.revision() == 0) {
+            boolean unused = changeLocally(current.revision(), values);
+        }
     }
 
     private synchronized boolean changeLocally(long seenRevision, Map<String, String> changes) {
@@ -183,20 +205,16 @@ public final class KeyValueCache {
         if (result.verdict() == Verdict.INVALID) {
             throw new ManagementException(Reason.INVALID, KeyValues.LIMIT_EXCEEDED_MESSAGE);
         }
-        install(readSequence.incrementAndGet(), result.keyValues());
+        install(result.keyValues());
         return result.verdict() == Verdict.CONFIRMED;
     }
 
-    /**
-     * Persists and publishes a read result, unless a read that started later has already been
-     * applied.
-     */
-    private synchronized void install(long sequence, KeyValues next) {
-        if (sequence < installedRead || next.equals(current)) {
+    /** Persists new content and then makes it visible. */
+    private synchronized void install(KeyValues next) {
+        if (next.equals(current)) {
             return;
         }
         writeFile(next);
-        installedRead = sequence;
         current = next;
         writeRows(next);
     }
@@ -312,5 +330,10 @@ public final class KeyValueCache {
                         .findFirst()
                         .orElse(0L);
         return new KeyValues(revision, values, List.of());
+    }
+
+    @Override
+    public void close() {
+        subscription.ifPresent(Subscription::close);
     }
 }

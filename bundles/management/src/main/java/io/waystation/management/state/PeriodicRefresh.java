@@ -11,13 +11,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Periodically refreshes state that this node caches from the controller. The cached state stays
- * unchanged while the controller has no leader. Thread-safe.
+ * Runs a refresh every three seconds on a thread of its own. To follow the controller's state, use
+ * {@link Controller#subscribe} instead. Thread-safe.
  */
 public final class PeriodicRefresh implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicRefresh.class);
 
-    /** The refresh interval, which limits how long a change on another node takes to arrive. */
     private static final long INTERVAL_MS = 3_000;
 
     private final String name;

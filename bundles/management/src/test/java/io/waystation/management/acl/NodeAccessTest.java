@@ -1,14 +1,19 @@
 package io.waystation.management.acl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.state.ManualSubscription;
 import io.waystation.spi.access.AccessRules;
+import io.waystation.spi.file.DurableFiles;
+import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,14 +44,15 @@ final class NodeAccessTest {
     }
 
     private NodeAccess node() {
-        return new NodeAccess(data, false, this::read);
+        return new NodeAccess(
+                data, false, listener -> new ManualSubscription(listener, this::read));
     }
 
-    private KeyValues read() {
+    private ControllerState read() {
         if (!hasLeader) {
             throw new ManagementException(Reason.FAILED, "No voter leads");
         }
-        return shared;
+        return ControllerState.EMPTY.with(shared);
     }
 
     private void switchOn() {
@@ -90,6 +97,54 @@ final class NodeAccessTest {
         NodeAccess node = node();
         node.refresh();
         assertTrue(node.rules().isOn());
+    }
+
+    @Test
+    void followsChangesWhileItsFileCannotBeWrittenAndWritesItLater() throws IOException {
+        switchOn();
+        KeyValues restricted = shared;
+        NodeAccess node = node();
+        node.refresh();
+        Path obstacle = DurableFiles.temporary(data.resolve("client-access")).resolve("obstacle");
+        Files.createDirectories(obstacle);
+
+        shared = new KeyValues(8, Map.of(), List.of());
+        assertThrows(ManagementException.class, node::refresh);
+        assertFalse(node.rules().isOn());
+        shared = new KeyValues(9, restricted.values(), List.of());
+        assertThrows(ManagementException.class, node::refresh);
+        assertTrue(node.rules().isOn());
+
+        Files.delete(obstacle);
+        Files.delete(DurableFiles.temporary(data.resolve("client-access")));
+        Files.delete(data.resolve("client-access"));
+        node.refresh();
+        assertEquals(node.rules().users().keySet(), node().rules().users().keySet());
+    }
+
+    @Test
+    void keepsRestoredRulesUntilASnapshotFromAfterTheImport() throws IOException {
+        switchOn();
+        Path pending = data.resolve(BackupSettings.PENDING);
+        new BackupSettings(shared.values(), Map.of(), "").write(pending, "");
+        shared = new KeyValues(1, Map.of(), List.of());
+        List<ManualSubscription> polls = new ArrayList<>();
+        NodeAccess node =
+                new NodeAccess(
+                        data,
+                        false,
+                        listener -> {
+                            polls.add(new ManualSubscription(listener, this::read));
+                            return polls.getFirst();
+                        });
+
+        polls.getFirst().refresh();
+        assertTrue(node.rules().isOn());
+        Files.delete(pending);
+        polls.getFirst().refresh();
+        assertTrue(node.rules().isOn(), "this snapshot may be older than the import");
+        polls.getFirst().refresh();
+        assertFalse(node.rules().isOn());
     }
 
     @Test

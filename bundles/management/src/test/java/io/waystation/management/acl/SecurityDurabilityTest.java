@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.ManualSubscription;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
@@ -87,7 +91,12 @@ final class SecurityDurabilityTest {
     }
 
     private static NodeAccess accessOf(Path home) {
-        return new NodeAccess(home.resolve("data"), true, () -> KeyValues.EMPTY);
+        return new NodeAccess(
+                home.resolve("data"),
+                true,
+                _ -> {
+                    throw new AssertionError("A standalone node has no controller");
+                });
     }
 
     @BeforeEach
@@ -129,8 +138,9 @@ final class SecurityDurabilityTest {
         KeyValueCache.Source controller =
                 new KeyValueCache.Source() {
                     @Override
-                    public KeyValues read() {
-                        return revoked;
+                    public Subscription subscribe(MetadataListener listener) {
+                        return new ManualSubscription(
+                                listener, () -> ControllerState.EMPTY.with(revoked));
                     }
 
                     @Override

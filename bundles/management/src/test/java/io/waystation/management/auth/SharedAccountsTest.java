@@ -7,14 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.ControllerState;
-import io.waystation.controller.KeyValues;
 import io.waystation.controller.Verdict;
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.service.ConsoleSynchronizer;
 import io.waystation.management.state.H2Database;
 import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.ManualSubscription;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,16 +48,20 @@ final class SharedAccountsTest {
         private long request;
 
         @Override
-        public synchronized KeyValues read() {
+        public Subscription subscribe(MetadataListener listener) {
+            return new ManualSubscription(listener, this::read);
+        }
+
+        private synchronized ControllerState read() {
             if (!hasLeader) {
                 throw new ManagementException(Reason.FAILED, "No voter leads");
             }
-            return state.keyValues();
+            return state;
         }
 
         @Override
         public synchronized boolean change(long seenRevision, Map<String, String> changes) {
-            KeyValues unused = read();
+            ControllerState unused = read();
             ControllerState.Outcome outcome =
                     state.apply(new ChangeKeyValues(++request, seenRevision, changes));
             state = outcome.state();

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.VoterSet;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.state.ManualSubscription;
 import io.waystation.spi.route.ClientZones;
 
 import org.junit.jupiter.api.Test;
@@ -30,14 +33,15 @@ final class NodeNetworksTest {
     private boolean hasLeader = true;
 
     private NodeNetworks node(boolean isStandalone) {
-        return new NodeNetworks(data, isStandalone, OWN, this::read);
+        return new NodeNetworks(
+                data, isStandalone, OWN, listener -> new ManualSubscription(listener, this::read));
     }
 
-    private Configuration read() {
+    private ControllerState read() {
         if (!hasLeader) {
             throw new ManagementException(Reason.FAILED, "No voter leads");
         }
-        return document;
+        return ControllerState.of(List.of(), document, VoterSet.NONE);
     }
 
     private void setNetworks(String zone, String... networks) {

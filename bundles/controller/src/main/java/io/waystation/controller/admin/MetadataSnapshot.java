@@ -1,0 +1,30 @@
+package io.waystation.controller.admin;
+
+import io.waystation.controller.Configuration;
+import io.waystation.controller.ControllerState;
+import io.waystation.controller.KeyValues;
+import io.waystation.spi.topology.Topology;
+
+/**
+ * The controller's state as one leader reported it at one moment. Immutable.
+ *
+ * @param version increases with each change, so the higher of two versions from one {@link
+ *     MetadataSource} is newer. It also increases when the controller has lost data and its
+ *     revisions go back. It is local to the source: do not store it or send it to another node
+ * @param state the whole state. Only the topology, the configuration and the key-values are checked
+ *     for staleness, so the groups' masters in it are merely a hint
+ */
+public record MetadataSnapshot(long version, ControllerState state) {
+
+    public Topology topology() {
+        return state.topology();
+    }
+
+    public Configuration configuration() {
+        return state.configuration();
+    }
+
+    public KeyValues keyValues() {
+        return state.keyValues();
+    }
+}

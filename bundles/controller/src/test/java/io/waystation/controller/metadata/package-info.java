@@ -1,0 +1,4 @@
+@NullMarked
+package io.waystation.controller.metadata;
+
+import org.jspecify.annotations.NullMarked;

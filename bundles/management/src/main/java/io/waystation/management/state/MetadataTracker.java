@@ -1,0 +1,60 @@
+package io.waystation.management.state;
+
+import io.waystation.controller.admin.MetadataListener;
+import io.waystation.controller.admin.MetadataSource;
+import io.waystation.controller.admin.MetadataSource.Subscription;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.spi.WaystationException;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.util.tracker.ServiceTracker;
+
+/**
+ * Keeps a listener subscribed to the controller's state while the controller's service comes and
+ * goes. A static reference would not do, because brokers need some listeners before and without the
+ * controller. Thread-safe.
+ */
+final class MetadataTracker implements Subscription {
+    private final ServiceTracker<MetadataSource, Subscription> tracker;
+
+    MetadataTracker(BundleContext bundle, String name, MetadataListener listener) {
+        tracker =
+                new ServiceTracker<>(bundle, MetadataSource.class, null) {
+                    @Override
+                    public @Nullable Subscription addingService(
+                            ServiceReference<MetadataSource> reference) {
+                        MetadataSource source = bundle.getService(reference);
+                        return source == null ? null : source.subscribe(name, listener);
+                    }
+
+                    @Override
+                    public void removedService(
+                            ServiceReference<MetadataSource> reference, Subscription subscription) {
+                        subscription.close();
+                        bundle.ungetService(reference);
+                    }
+                };
+        tracker.open();
+    }
+
+    @Override
+    public void refresh() {
+        Subscription subscription = tracker.getService();
+        if (subscription == null) {
+            throw Controller.startingError();
+        }
+        try {
+            subscription.refresh();
+        } catch (WaystationException e) {
+            throw new ManagementException(Reason.FAILED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        tracker.close();
+    }
+}
