@@ -25,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -37,6 +36,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests which responses of the controller reach the listeners, and in what order. */
@@ -276,6 +276,7 @@ final class MetadataLoaderTest {
     @Test
     void blockedListenerDelaysNoOtherAndThenSkipsToTheLatest() throws InterruptedException {
         BlockingQueue<Long> slow = new LinkedBlockingQueue<>();
+        BlockingQueue<Long> fast = new LinkedBlockingQueue<>();
         Semaphore disk = new Semaphore(0);
         try (MetadataLoader threaded = new MetadataLoader(responses::remove, environment)) {
             threaded.subscribe(
@@ -284,19 +285,20 @@ final class MetadataLoaderTest {
                         slow.add(snapshot.keyValues().revision());
                         disk.acquireUninterruptibly();
                     });
-            Subscription fast = threaded.subscribe("fast", recorder);
-            respond(state(1));
-            fast.refresh();
-            List<Long> seen = new ArrayList<>(List.of(slow.take()));
-            for (long revision = 2; revision <= 4; revision++) {
-                respond(state(revision));
-                fast.refresh();
+            threaded.subscribe("fast", snapshot -> fast.add(snapshot.keyValues().revision()));
+            try {
+                for (long revision = 1; revision <= 4; revision++) {
+                    respond(state(revision));
+                    await(threaded.poll());
+                    assertEquals(revision, fast.poll(10, TimeUnit.SECONDS));
+                    if (revision == 1) {
+                        assertEquals(1, slow.take());
+                    }
+                }
+            } finally {
+                disk.release(10);
             }
-            assertEquals(List.of(1L, 2L, 3L, 4L), recorder.revisions);
-
-            disk.release(10);
-            seen.add(slow.take());
-            assertEquals(List.of(1L, 4L), seen);
+            assertEquals(4, slow.take());
         }
     }
 }
