@@ -105,7 +105,8 @@ final class ClientRun {
     }
 
     private void consume(Consumption consumption, String group, int count) throws Exception {
-        // The first group warms up the client and the server; only the second group is measured.
+        // Consume the topic twice. This first pass uses its own consumer group and only warms up
+        // the client and the server; the second pass is measured.
         consumption.run(topic, group + ClientComparison.WARM_UP_SUFFIX, new CountDownLatch(count));
         stored.add(count);
         measure(() -> consumption.run(topic, group, new CountDownLatch(count)));

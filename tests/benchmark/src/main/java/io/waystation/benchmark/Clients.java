@@ -86,8 +86,8 @@ final class Clients {
     private static DefaultMQPushConsumer start(
             DefaultMQPushConsumer consumer, String nameServer, String topic, Receiver receiver) {
         configure(consumer, nameServer);
-        // With the default heartbeat interval, a new group's first pulls may be refused for up to
-        // 30 s.
+        // Send heartbeats every second. With the default interval, the broker may refuse a new
+        // group's first pulls for up to 30 s.
         consumer.setHeartbeatBrokerInterval(1000);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setConsumeMessageBatchMaxSize(CONSUME_BATCH_SIZE);

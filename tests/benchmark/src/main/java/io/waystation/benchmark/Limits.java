@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line of the benchmarks for a node's startup time, resource use and overheads. */
+/**
+ * The {@code limits} command, which benchmarks a node's startup time, resource use and overheads.
+ */
 @Command(
         name = "limits",
         mixinStandardHelpOptions = true,

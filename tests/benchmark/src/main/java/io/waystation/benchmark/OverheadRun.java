@@ -64,7 +64,8 @@ final class OverheadRun {
                                 ClientOptions.of(server.nameServer()).tls(trust.clientTls()))) {
             Producer plain = plainClient.producer(ProducerOptions.group("P-plain"));
             Producer tls = tlsClient.producer(ProducerOptions.group("P-tls"));
-            // The first two comparisons are the warm-up.
+            // Run the comparison twice for each thread count. The first two runs only serve as the
+            // warm-up.
             for (int threads : List.of(THREADS, 1, THREADS, 1)) {
                 compareTls(plain, tls, threads);
             }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
-/** Measurements with a push consumer. */
+/** Measures the throughput and end-to-end latency of a push consumer. */
 final class ReceiveLoad {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int DIGITS = 3;

@@ -374,8 +374,8 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Types the text until the field keeps it. A page that is still initializing can clear the
-     * input.
+     * Types the text into an input, and retries until the input has that value. The retry is needed
+     * because a page that is still initializing can clear the input.
      */
     private void write(String inputCss, String text) {
         await(
@@ -454,7 +454,10 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Like {@link #picture}, with the window extended to the whole height of the page. */
+    /**
+     * Saves a screenshot like {@link #picture}, but first enlarges the window to the full height of
+     * the page.
+     */
     void tallPicture(String name) {
         WebElement view = see(".view");
         Chromium.setHeight(
@@ -487,8 +490,8 @@ final class Browser implements AutoCloseable {
                     new WebDriverWait(driver, TIMEOUT)
                             .pollingEvery(Duration.ofMillis(100))
                             .ignoring(java.util.NoSuchElementException.class)
-                            // A page that changes during a poll causes various exceptions,
-                            // including "unknown error".
+                            // Ignore all WebDriver errors: a page that changes during a poll causes
+                            // various exceptions, including "unknown error".
                             .ignoring(WebDriverException.class)
                             .withMessage(what)
                             .until(

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
- * Three installed nodes in two zones with the {@code sync} strategy. Commands go to the first node
- * by default.
+ * A test cluster of three nodes in two zones that uses the {@code sync} replication strategy.
+ * Commands run on the first node by default.
  */
 final class ConsoleCluster implements AutoCloseable {
 

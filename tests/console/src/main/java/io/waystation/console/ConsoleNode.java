@@ -24,7 +24,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An installed node with a console, started with an empty home. */
+/**
+ * A node process for console tests. It runs from the installation directory and starts with an
+ * empty home directory.
+ */
 final class ConsoleNode implements AutoCloseable {
 
     static final String ADMINISTRATOR = "admin";
@@ -119,9 +122,10 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     /**
-     * Creates the first administrator account, which is then signed in.
+     * Creates the first administrator account in the browser, and leaves that user signed in.
      *
-     * @param home the node's home directory, where the first page request creates the setup code
+     * @param home the node's home directory; the node writes the setup code there on the first page
+     *     request
      */
     static void setUp(Browser browser, Path home) {
         browser.go("/");
@@ -149,8 +153,8 @@ final class ConsoleNode implements AutoCloseable {
     }
 
     /**
-     * Polls a read-only command until it succeeds, and returns its JSON output. It fails, for
-     * example, while the node restarts.
+     * Polls a read-only command until it succeeds, and returns its JSON output. Individual attempts
+     * can fail, for example while the node restarts.
      */
     JsonNode query(String... command) {
         return parse(

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Produces messages that exist only on the first node when it is killed. The third node must have
- * no replica; it keeps the controller's quorum and serves the console.
+ * Writes messages that only the first node stores, and then kills that node. The third node must
+ * not host a replica. It stays up to preserve the controller's quorum and to serve the console.
  */
 final class UnreplicatedMessages {
 

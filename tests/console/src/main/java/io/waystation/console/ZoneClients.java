@@ -8,7 +8,9 @@ import io.waystation.system.client.RocketClient;
 import java.util.List;
 
 /**
- * Sends to a local-first topic from several zones and checks the traffic shares in the Zones view.
+ * Sends to a local-first topic from several zones, and checks the percentage of zone-local traffic
+ * that the Zones view shows. Producers of a local-first topic prefer the broker groups in their own
+ * zone.
  */
 record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
 

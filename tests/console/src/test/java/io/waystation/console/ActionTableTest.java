@@ -195,7 +195,10 @@ final class ActionTableTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Reads the source, because the feature classes cannot be loaded outside a node. */
+    /**
+     * Returns the actions that the management bundle declares, by name. It parses the source files,
+     * because the declaring classes cannot be loaded outside a node.
+     */
     private static Map<String, Action> declaredActions() {
         Map<String, Action> actions = new TreeMap<>();
         try (Stream<Path> files =

@@ -179,7 +179,10 @@ final class ClusterConfigurationTest {
         browser.seeNotification("Saved for all nodes.");
     }
 
-    /** Puts both masters on one node; the action must then cause exactly one hand-over. */
+    /**
+     * Moves the masters of both groups to one node, runs the action, and asserts that it rebalances
+     * them with exactly one hand-over.
+     */
     private void assertBalances(Runnable action) throws Exception {
         awaitElectable();
         String master = cluster.master();
@@ -203,7 +206,10 @@ final class ClusterConfigurationTest {
         assertEquals(0, preview().size());
     }
 
-    /** After a hand-over, the other replicas need a moment to follow the new master. */
+    /**
+     * Waits until all replicas are in sync and can be elected. After a hand-over, they need a
+     * moment to start replicating from the new master.
+     */
     private void awaitElectable() throws Exception {
         cluster.nodes().awaitInSync(ConsoleCluster.TIMEOUT);
         cluster.await(

@@ -250,7 +250,8 @@ final class ClusterConsoleTest {
     }
 
     /**
-     * The test's clients connect from the loopback network, which it assigns to the zone "office".
+     * Assigns the loopback network to the zone "office". The test's clients connect from that
+     * network, so they must then count as clients in that zone.
      */
     @Test
     @Order(5)
@@ -296,8 +297,9 @@ final class ClusterConsoleTest {
     }
 
     /**
-     * The only in-sync replica is on the killed first node, so the election is ordered in the spare
-     * node's console.
+     * Forces an unclean election after the first node, which has the only in-sync replica, is
+     * killed. The test uses the console of {@link #SPARE}, because the first node's console is
+     * down.
      */
     @Test
     @Order(7)
@@ -326,7 +328,10 @@ final class ClusterConsoleTest {
         }
     }
 
-    /** Sends one message, which fails until the client has a route to the new master. */
+    /**
+     * Tries to send one message and returns whether that succeeded. Sends fail until the client has
+     * a route to the new master.
+     */
     private static boolean isSent(Producer producer) {
         try {
             return !producer.send(Outgoing.of(TOPIC, "x")).msgId().isEmpty();
@@ -335,7 +340,10 @@ final class ClusterConsoleTest {
         }
     }
 
-    /** When the first node returns, it quarantines the messages that the unclean election lost. */
+    /**
+     * Restarts the first node, which then quarantines the messages that were lost in the unclean
+     * election, and republishes them.
+     */
     @Test
     @Order(8)
     @CarriesOut(
@@ -413,7 +421,10 @@ final class ClusterConsoleTest {
         browser.seeText("#state-" + victim, "unreachable");
     }
 
-    /** The node that the previous test killed is still down. */
+    /**
+     * Checks the alarm and the webhook notification for an unreachable node. Relies on the previous
+     * test, which killed a node and left it down.
+     */
     @Test
     @Order(11)
     @CarriesOut(view = "Overview", value = "SEE_CLUSTER")
@@ -455,7 +466,10 @@ final class ClusterConsoleTest {
         browser.picture("cluster-charts");
     }
 
-    /** After this test's kill, two of three nodes are down and the controller has no leader. */
+    /**
+     * Kills a second node, so that the controller loses its quorum. The remaining node must still
+     * accept sign-ins and serve the audit log.
+     */
     @Test
     @Order(12)
     void theLastNodeKeepsAccountsAndAuditRecordsWithoutAQuorum() throws Exception {

@@ -26,9 +26,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Grows three default nodes into a cluster with three zones and three groups, replaces the first
- * node with a fourth, and restarts all nodes. Runs in a browser, under load and without editing a
- * file. TLS and access control are on, as the wizard proposes.
+ * Tests the growth of a cluster in a browser, under load and without editing any file. Three nodes
+ * with default settings become a cluster with three zones and three broker groups. A fourth node
+ * then replaces the first, and all nodes are restarted. TLS and access control are enabled, as the
+ * setup wizard proposes.
  */
 @Tag("full")
 @Tag("console")

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.TestInstance;
 import java.util.Collections;
 import java.util.List;
 
-/** Input errors, sorting and resending in the Chinese console of a standalone node. */
+/**
+ * Tests input errors, grid sorting and message resending in the console of a standalone node, with
+ * Chinese as the language.
+ */
 @Tag("full")
 @Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

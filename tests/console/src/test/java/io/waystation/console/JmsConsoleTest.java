@@ -30,7 +30,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** JMS management on a real node: HTTP API, command line and console. */
+/** Tests JMS management on a real node through the HTTP API, the command line and the console. */
 @Tag("full")
 @Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

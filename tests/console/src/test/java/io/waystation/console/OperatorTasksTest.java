@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Everyday tasks on a cluster with traffic, from a browser in another time zone than the nodes.
- * Takes the screenshots of the manual.
+ * Tests everyday operator tasks on a cluster under load, and takes the screenshots for the manual.
+ * The browser uses a different time zone from the nodes.
  */
 @Tag("full")
 @Tag("console")

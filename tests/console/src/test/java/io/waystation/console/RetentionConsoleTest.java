@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A broker's retention alarms and their remedies, in the console, the API and the command line. */
+/**
+ * Tests a broker's retention alarms and the actions that resolve them, in the console, the HTTP API
+ * and the command line.
+ */
 @Tag("full")
 @Tag("console")
 final class RetentionConsoleTest {
@@ -36,8 +39,8 @@ final class RetentionConsoleTest {
             value = {"RELEASE_SPACE", "RESUME_RETENTION"})
     void alarmsOfferToResumeRetentionAndToReleaseSpace(TestInfo test) throws Exception {
         Browser.assumeInstalled();
-        // Any real disk exceeds a limit of 1 %, and deleting the test's few messages cannot bring
-        // it below that.
+        // A disk usage limit of 1 % keeps the alarm active: any real disk exceeds it, even after
+        // the test's few messages are deleted.
         try (ConsoleNode node =
                         ConsoleNode.start(
                                 "broker.retention.diskPercent=1",
@@ -107,7 +110,10 @@ final class RetentionConsoleTest {
         }
     }
 
-    /** Appends the checkpoint that a master would have written before four days of downtime. */
+    /**
+     * Simulates four days of downtime by appending a retention checkpoint that is four days old to
+     * the stopped node's log.
+     */
     private static void recordLastRunFourDaysAgo(ConsoleNode node) {
         Path directory = node.home().resolve("data/groups").resolve(node.brokerGroup());
         try (GroupStore store =

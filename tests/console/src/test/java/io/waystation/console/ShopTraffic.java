@@ -22,7 +22,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Light, varying traffic on a few topics, with one consumer group that falls behind. */
+/**
+ * Generates light, varying traffic on a few topics. One of the consumer groups deliberately falls
+ * behind.
+ */
 final class ShopTraffic implements AutoCloseable {
     static final String ORDERS = "orders";
     private static final String PAYMENTS = "payments";
@@ -52,8 +55,8 @@ final class ShopTraffic implements AutoCloseable {
                 .atMost(ConsoleCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> client.puller("shop").queues(topic).size() == 4);
-        // A resend after a timeout could be stored twice, so a single attempt may use the whole
-        // timeout.
+        // Give the first attempt the whole send timeout, so that it is not retried. A retry after a
+        // timeout could store the message twice.
         int timeoutMs = (int) ConsoleCluster.TIMEOUT.toMillis();
         ProducerOptions singleAttempt =
                 ProducerOptions.group("shop-history")
@@ -86,8 +89,8 @@ final class ShopTraffic implements AutoCloseable {
             consume("billing", PAYMENTS, 500);
             consume("analytics", ORDERS, 8);
         } catch (WaystationException | CompletionException duringFailover) {
-            // A test kills a master under this traffic; like an application, the next round
-            // retries.
+            // Sends fail while a test kills a master. The next round retries, as an application
+            // would.
         }
     }
 
@@ -103,7 +106,8 @@ final class ShopTraffic implements AutoCloseable {
         String body =
                 "{\"orderId\":%d,\"sku\":\"A-%d\",\"amount\":%d.90,\"currency\":\"CNY\"}"
                         .formatted(number, number * 37 % 900, number * 13 % 400);
-        // The ordering key keeps a resend after an election in its group, which detects duplicates.
+        // With an ordering key, a resend after an election goes to the same broker group, which can
+        // then detect the duplicate.
         return Message.of(topic, body)
                 .withOrderingKey("order-" + number)
                 .withKey("order-" + number)

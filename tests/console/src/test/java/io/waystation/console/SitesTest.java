@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 
-/** The disaster-recovery procedures in a browser. */
+/** Tests the disaster-recovery procedures in a browser. */
 @Tag("full")
 @Tag("console")
 final class SitesTest {

@@ -46,8 +46,8 @@ final class TlsConsoleTest {
     private static void acceptProposal(Browser browser, ConsoleNode node) {
         browser.go("/guide");
         browser.click("#next");
-        // This is the local host, but the wizard treats the upper-case spelling as a remote
-        // address.
+        // Make the wizard propose TLS without using a remote host: it treats the upper-case
+        // spelling of localhost as a remote address.
         browser.type("#node-address", "LOCALHOST");
         browser.click("#next");
         browser.seeText("#step", "Step 3 of 4");

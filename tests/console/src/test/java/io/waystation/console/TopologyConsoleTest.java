@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 
-/** Every action of the Topology view, on three nodes under load. */
+/** Tests every action of the Topology view on three nodes under load. */
 @Tag("full")
 @Tag("console")
 final class TopologyConsoleTest {
@@ -88,7 +88,8 @@ final class TopologyConsoleTest {
         browser.seeText("#nodes", "east");
         awaitInSync(nodes, 3);
 
-        // With n3 down, n2 cannot leave: only one replica would be in sync.
+        // While n3 is down, the decommissioning of n2 cannot complete, because it would leave only
+        // one in-sync replica. The test can therefore cancel it.
         nodes.cluster().kill("n3");
         awaitInSync(nodes, 2);
         page.press("#nodes", "n2", "#decommission");

@@ -9,7 +9,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Records what a consumer's application receives, and fails marked messages once. Thread-safe. */
+/**
+ * Records the messages that a consumer receives. It can also make the consumption of selected
+ * messages fail once, which causes a retry. Thread-safe.
+ */
 final class Inbox {
     private final List<Delivery> deliveries = new ArrayList<>();
     private final Set<String> failing = new HashSet<>();
@@ -20,7 +23,10 @@ final class Inbox {
         failing.add(key);
     }
 
-    /** Records a delivery. Returns false if the application should fail it, and true otherwise. */
+    /**
+     * Records a delivery. Returns false if the consumer must report a failure for the message, and
+     * true otherwise.
+     */
     synchronized boolean accept(MessageExt message) {
         String description =
                 "%s %s tag=%s retries=%s"

@@ -13,8 +13,8 @@ final class KnownDifferences {
     private KnownDifferences() {}
 
     /**
-     * Returns whether RocketMQ's transcript ends with a lost offset reset, which can happen after a
-     * consumer restart.
+     * Returns whether RocketMQ's transcript ends with an offset reset that did not take effect.
+     * RocketMQ can lose a reset after a consumer restart.
      */
     static boolean endsInLostReset(Scenario scenario, List<String> reference) {
         return !scenario.isPop() && reference.getLast().startsWith("incomplete: RESET_");
@@ -29,7 +29,8 @@ final class KnownDifferences {
         for (int i = 0; i < end; i++) {
             String expected = i < reference.size() ? reference.get(i) : "";
             String actual = i < own.size() ? own.get(i) : "";
-            // RocketMQ keeps the ordered POP retry counts of a deleted topic.
+            // RocketMQ keeps the retry counts of ordered POP when a topic is deleted, so it may
+            // report more retries after the topic is recreated.
             mayInheritRetries |=
                     scenario.kind() == Scenario.Kind.ORDERED_POP && expected.equals("RECREATE");
             if (!mayInheritRetries || !hasMoreRetries(expected, actual)) {

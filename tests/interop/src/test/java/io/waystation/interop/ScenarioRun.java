@@ -36,7 +36,8 @@ final class ScenarioRun {
     private final List<String> transcript = new ArrayList<>();
 
     /**
-     * The stored messages of each queue, each represented by whether it matches the subscription.
+     * For each queue, one flag per stored message, which is true if the message matches the
+     * subscription.
      */
     private final Map<MessageQueue, List<Boolean>> stored = new TreeMap<>();
 

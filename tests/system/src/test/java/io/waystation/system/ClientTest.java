@@ -158,8 +158,9 @@ public abstract class ClientTest {
     }
 
     /**
-     * Waits until the server reports no lag for the test's group and topic. Clients commit offsets
-     * without waiting for a response, so until then a consumed message can be redelivered.
+     * Commits the consumer's offsets until the server reports no lag for the test's group and
+     * topic. Clients commit without waiting for a response, so only the lag shows that consumed
+     * messages will not be redelivered.
      */
     protected final void awaitConsumed(RocketClient client, PushConsumer consumer) {
         Admin admin = client.admin();
@@ -184,8 +185,9 @@ public abstract class ClientTest {
     }
 
     /**
-     * Returns the repeated deliveries of the same queue and offset. Equal bodies do not prove a
-     * redelivery, because a producer that loses its connection resends messages that may be stored.
+     * Returns the deliveries whose queue and offset had already been delivered. Bodies are not
+     * compared, because a producer that loses its connection resends messages and can store the
+     * same body twice.
      */
     protected static List<Received> redelivered(Collection<Received> received) {
         Set<String> places = new HashSet<>();

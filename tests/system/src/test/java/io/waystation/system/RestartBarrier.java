@@ -3,8 +3,9 @@ package io.waystation.system;
 import io.waystation.system.server.MessageServer;
 
 /**
- * Kills and restarts a server once every running test has either requested that or finished. Tests
- * that run at the same time must use the same server. Thread-safe.
+ * Lets concurrent tests share one server restart. The server is killed and restarted when every
+ * running test has either requested a restart or finished. Tests that run at the same time must use
+ * the same server. Thread-safe.
  */
 final class RestartBarrier {
     private int running;
@@ -19,7 +20,10 @@ final class RestartBarrier {
         notifyAll();
     }
 
-    /** Returns after a restart that began later than this call. */
+    /**
+     * Requests a kill and restart of the server, and blocks until a restart that began after this
+     * call has completed.
+     */
     synchronized void killAndRestart(MessageServer server) {
         long before = restarts;
         running--;

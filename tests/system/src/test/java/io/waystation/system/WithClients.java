@@ -16,9 +16,9 @@ import java.lang.annotation.Target;
 import java.util.stream.Stream;
 
 /**
- * Supplies client versions to a parameterized test. The short tier runs each test with one of them,
- * chosen by the test's name, so that it uses every version. The suite {@code clients} runs the
- * others.
+ * Supplies client versions to a parameterized test. The default build runs each test with only one
+ * of the versions. The choice depends on the test's name, so that the tests together cover every
+ * version. The {@code clients} suite runs each test with the remaining versions.
  */
 @Target(ElementType.ANNOTATION_TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -27,7 +27,10 @@ import java.util.stream.Stream;
 public @interface WithClients {
     ClientVersion[] value();
 
-    /** Selects the versions for the running tier. */
+    /**
+     * Selects the versions to run, depending on whether this is the default build or a run of the
+     * long tests.
+     */
     final class Versions extends AnnotationBasedArgumentsProvider<WithClients> {
         @Override
         protected Stream<Arguments> provideArguments(

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * A standalone node, or two single-node sites and a witness that are connected through relays. Not
- * thread-safe.
+ * The nodes that the disaster-recovery benchmark runs on. This is either a standalone node, or two
+ * single-node sites and a witness that are connected through TCP relays. Not thread-safe.
  */
 final class Deployment implements AutoCloseable {
     static final String TOPIC = "orders";
@@ -41,7 +41,8 @@ final class Deployment implements AutoCloseable {
                         System.err::println);
         first = cluster.plan().nodeNames().getFirst();
         if (layout != SiteLayout.ONE) {
-            // Creates the relays, which must exist before the nodes start.
+            // Healing the site links creates their TCP relays as a side effect. The relays must
+            // exist before the nodes start.
             cluster.sites().heal();
         }
     }
@@ -52,7 +53,8 @@ final class Deployment implements AutoCloseable {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> command("topic", "create", TOPIC));
-        // Starts the management service, so that it runs in every measurement.
+        // This command starts the node's management service as a side effect, so that the service
+        // is running during every measurement.
         command("backup", "list");
     }
 

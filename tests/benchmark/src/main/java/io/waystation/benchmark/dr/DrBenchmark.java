@@ -137,7 +137,8 @@ final class DrBenchmark implements Callable<Integer> {
     private void link(Deployment sites, Cost unlinked) throws IOException, InterruptedException {
         List<Double> lags = new ArrayList<>();
         Cost linked;
-        // The mirror serves the status, so that HTTP requests do not count as the primary's CPU.
+        // Query the link status from the mirror site, so that the HTTP requests do not add to the
+        // primary's measured CPU time.
         try (ApiClient mirror = sites.api("b1");
                 Senders load = paced(sites)) {
             sleep(warmUpSeconds);
@@ -195,7 +196,8 @@ final class DrBenchmark implements Callable<Integer> {
         try (Waystation client = Waystation.connect(ClientOptions.of(nameServers));
                 RocketClient rocketMq = ClientVersion.V5_5_0.connect(nameServers)) {
             Producer ours = client.producer(ProducerOptions.group("ours"));
-            // RocketMQ's defaults, which the test driver would otherwise change.
+            // Restore RocketMQ's default send timeout and route polling interval, which the test
+            // harness otherwise overrides.
             var theirs =
                     rocketMq.producer(
                             io.waystation.system.client.ProducerOptions.of("theirs")

@@ -32,8 +32,8 @@ final class Senders implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Starts sending at most {@code perSecond} messages, with at most {@code inFlight}
-     * unacknowledged.
+     * Starts sending at most {@code perSecond} messages per second. At most {@code inFlight} sends
+     * are unacknowledged at any time.
      */
     Senders(String nameServers, int perSecond, int inFlight) {
         Random random = new Random(1);

@@ -45,7 +45,8 @@ final class ClientLoader {
     }
 
     private static ClientLoader load(ClientVersion version) {
-        // The client reads the properties once, when its classes are loaded.
+        // Set these system properties before loading the client, which reads them only once, during
+        // class initialization.
         String key = "rocketmq.serialize.type";
         System.setProperty(key, version.serialization());
         System.setProperty(

@@ -39,7 +39,11 @@ public final class AcknowledgedMessages implements AutoCloseable {
         this(nameServers, topic, ClientOptions::of);
     }
 
-    /** Connects with the options that a function returns for a list of name servers. */
+    /**
+     * Starts sending to a topic.
+     *
+     * @param options returns the client options for a list of name servers
+     */
     public AcknowledgedMessages(
             String nameServers, String topic, Function<String, ClientOptions> options) {
         this.options = options;
@@ -61,7 +65,7 @@ public final class AcknowledgedMessages implements AutoCloseable {
         }
     }
 
-    /** Waits until a group has acknowledged another message. */
+    /** Waits until the given broker group has acknowledged one more message. */
     public void awaitMoreIn(String group) {
         int before = Collections.frequency(groupByBody.values(), group);
         Awaitility.await("a message in " + group)

@@ -29,14 +29,14 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Runs producers and a consumer against a server that is killed at seeded moments and restarted, or
- * that suffers another fault. Then checks the acknowledged messages, the consumed messages and the
- * committed offsets. Not thread-safe.
+ * Runs producers and a consumer against a server while faults are injected. The usual fault is a
+ * kill and restart at random times that a seed determines. Afterwards, checks the acknowledged
+ * messages, the consumed messages and the committed offsets. Not thread-safe.
  */
 public final class KillDrill {
     /**
-     * The consumer's offset commit interval, which is also the most progress that a committed
-     * offset may lose.
+     * The consumer's offset commit interval. A committed offset may move back by at most the
+     * progress made in this time.
      */
     public static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
@@ -125,9 +125,9 @@ public final class KillDrill {
     }
 
     /**
-     * Starts the consumer, and then the producers. The producers wait for the group's first commit;
-     * otherwise the faults could end before an offset is sampled. They start together; otherwise a
-     * small disk could fill up before the faults begin.
+     * Starts the consumer, and then the producers. The producers start only after the group's first
+     * offset commit, so that the faults cannot end before an offset has been sampled. All producers
+     * start at the same time, so that a small disk does not fill up before the faults begin.
      */
     private Load start(List<RocketClient> clients) {
         List<QueueRef> queues = createTopic(clients.getFirst());

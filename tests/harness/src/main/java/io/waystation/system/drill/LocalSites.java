@@ -21,7 +21,10 @@ public final class LocalSites implements AutoCloseable {
         directory = ServerKind.WAYSTATION.newDirectory();
     }
 
-    /** Starts both sites, and returns the name servers of the READY line. */
+    /**
+     * Starts both sites, and returns the name server addresses that the start command prints in its
+     * READY line.
+     */
     public String start(String options) {
         String output = cluster("start --sites 2 --timeout 280 " + options);
         return output.substring(output.lastIndexOf('=') + 1).strip();
@@ -48,7 +51,10 @@ public final class LocalSites implements AutoCloseable {
         return ThreeNodes.JSON.readTree(output(run(node, command + " --json --timeout 180")));
     }
 
-    /** Waits until a node reports that every group has this primary and link state, and no lag. */
+    /**
+     * Waits until a node reports, for every broker group, the given primary site, the given link
+     * state and no replication lag.
+     */
     public void await(String node, String primary, String state) {
         Awaitility.await()
                 .atMost(ThreeNodes.LIMIT)

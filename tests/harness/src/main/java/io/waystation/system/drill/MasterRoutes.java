@@ -13,18 +13,26 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Waits until name servers route to the current masters. Routes lag behind a start or an election,
- * so this is the precondition of creating a topic and of a first send.
+ * Waits until name servers return routes to the current masters. Routes are updated some time after
+ * a start or an election, so tests must wait for them before they create a topic or send a first
+ * message.
  */
 public final class MasterRoutes {
     private MasterRoutes() {}
 
-    /** Waits for each of the name servers, which require neither TLS nor credentials. */
+    /**
+     * Waits until each name server routes to the masters of {@code groups} broker groups. Connects
+     * without TLS or credentials.
+     */
     public static void await(String nameServers, int groups) {
         await(nameServers, ClientOptions::of, groups);
     }
 
-    /** Waits for each of the name servers, with the client options for its address. */
+    /**
+     * Waits until each name server routes to the masters of {@code groups} broker groups.
+     *
+     * @param options returns the client options for a name server's address
+     */
     public static void await(
             String nameServers, Function<String, ClientOptions> options, int groups) {
         for (String nameServer : nameServers.split(";", -1)) {
@@ -34,7 +42,10 @@ public final class MasterRoutes {
         }
     }
 
-    /** Waits until the client finds at least this many masters, and each confirms its role. */
+    /**
+     * Waits until the client has routes to at least {@code groups} masters, and each of those
+     * brokers reports that it is a master.
+     */
     public static void await(Waystation client, int groups) {
         Awaitility.await("routes to the masters of " + groups + " groups")
                 .atMost(ThreeNodes.LIMIT)

@@ -13,11 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Samples of a consumer group's committed offsets, and the times of server kills. Thread-safe.
+ * Records samples of a consumer group's committed offsets and the times of server kills, and checks
+ * how far the offsets move back. Thread-safe.
  *
- * <p>An offset may lose the progress of the last commit interval, but no more. A kill can lose
- * those commits. Even without a kill, the client's periodic commits and the commits in its pull
- * requests can arrive out of order.
+ * <p>An offset may move back by the progress made in the last commit interval, but no further. This
+ * is allowed because a kill can lose the latest commits. Even without a kill, the client's periodic
+ * commits and the commits in its pull requests can arrive out of order.
  */
 public final class OffsetTimeline {
     private final List<Sample> samples = new ArrayList<>();
@@ -85,8 +86,8 @@ public final class OffsetTimeline {
     }
 
     /**
-     * Removes the samples that ended before the given time, which can no longer be rolled back, and
-     * returns their highest offset or -1.
+     * Removes the samples whose response arrived before {@code beforeNs}, and returns their highest
+     * offset, or -1 if there are none. The committed offset must never fall below that value again.
      */
     private static long takeOlder(Deque<Sample> recent, long beforeNs) {
         long highest = -1;

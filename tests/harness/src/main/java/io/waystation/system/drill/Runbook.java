@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The table from symptom to command in {@code docs/recovery.md}. A test that has caused a symptom
- * takes its command from here, so that it runs what operators are told to run. Thread-safe.
+ * Reads the table in {@code docs/recovery.md} that maps symptoms to recovery commands. Tests take
+ * their recovery commands from this table, so that they run exactly what the documentation tells
+ * operators to run. Thread-safe.
  */
 public final class Runbook {
     private static final Pattern ROW = Pattern.compile("\\| (.+?) \\| `waystation (.+?)` \\|.*");

@@ -108,7 +108,8 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Runs a command once on a node and returns its JSON output. Use this for every change.
+     * Runs a command once on a node and returns its JSON output. Use this for every command that
+     * changes state.
      *
      * @throws AssertionError with the command's output if it fails
      */
@@ -121,8 +122,9 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Polls a read-only command until it succeeds, and returns its JSON output. It fails, for
-     * example, while the controller has no leader. Never pass a change; use {@link #run}.
+     * Polls a read-only command until it succeeds, and returns its JSON output. Individual attempts
+     * can fail, for example while the controller has no leader. For a command that changes state,
+     * use {@link #run} instead.
      */
     public JsonNode query(String node, String... command) {
         String[] arguments = withJsonOption(command);
@@ -150,8 +152,8 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Waits until every planned replica follows its master and the node reports all groups as
-     * {@linkplain #awaitStable stable}.
+     * Waits until every replica in the cluster plan replicates from its master, and the given node
+     * reports all groups as {@linkplain #awaitStable stable}.
      */
     public void awaitInSync(String node) {
         cluster.awaitInSync(LIMIT);
@@ -159,9 +161,9 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Waits until a node reports that every group has a master and that all its current members are
-     * in sync and reachable. The controller then has a leader too. This is the precondition of
-     * planned operations.
+     * Waits until a node reports that every broker group is stable: it has a master, and all its
+     * current members are in sync and reachable. This implies that the controller has a leader.
+     * Tests must wait for this state before a planned operation.
      */
     public void awaitStable(String node) {
         long startNs = System.nanoTime();

@@ -29,8 +29,8 @@ public final class FailoverProbe {
         DefaultMQPushConsumer consumer = startConsumer(arguments[0], topic);
         DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
         producer.setNamesrvAddr(arguments[0]);
-        // Uses separate connections, so that the producer's traffic cannot reveal a dead connection
-        // to the consumer.
+        // A distinct instance name gives the producer its own connections. On a shared connection,
+        // the producer's sends would detect a dead connection on the consumer's behalf.
         producer.setInstanceName("producer");
         producer.start();
         for (int i = 0; i < SENDS; i++) {
@@ -67,7 +67,8 @@ public final class FailoverProbe {
                 consumer.start();
                 return consumer;
             } catch (IllegalStateException nameServerTimeout) {
-                // A consumer cannot be started twice.
+                // A consumer cannot be started twice, so discard this one and retry with a new
+                // instance.
                 consumer.shutdown();
                 if (attempt == START_ATTEMPTS_MAX) {
                     throw nameServerTimeout;

@@ -35,10 +35,10 @@ public interface MessageServer extends AutoCloseable {
     void awaitOffsetsPersisted();
 
     /**
-     * Expires all messages except those in the newest file, until the condition is true. Then
-     * restores the retention time.
+     * Makes retention delete all messages except those in the newest store file, and waits until
+     * {@code isDone} returns true. Then restores the retention time.
      *
-     * @throws UnsupportedOperationException if the server has no such setting
+     * @throws UnsupportedOperationException if the server has no setting for this
      */
     void expire(BooleanSupplier isDone);
 

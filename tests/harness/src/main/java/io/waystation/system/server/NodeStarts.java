@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Counts node starts in the nodes' logs, so that starts by commands such as {@code drill} count
- * too. Not thread-safe.
+ * Counts how often nodes were started. It reads the nodes' logs, so it also counts nodes that
+ * commands such as {@code drill} start. Not thread-safe.
  */
 final class NodeStarts {
 

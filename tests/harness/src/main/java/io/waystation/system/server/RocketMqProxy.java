@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Apache's proxy in cluster mode, which translates gRPC to the remoting protocol. It listens on
- * every address, so run it in a network namespace where that matters.
+ * Runs Apache RocketMQ's proxy in cluster mode, which translates gRPC to the remoting protocol. The
+ * proxy listens on all network interfaces; to avoid exposing it, run the test in a separate network
+ * namespace.
  */
 public final class RocketMqProxy implements AutoCloseable {
     private final int port = FreePorts.allocate(2);

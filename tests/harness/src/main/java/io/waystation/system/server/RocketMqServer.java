@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Apache RocketMQ 5.5.0: a name server and a broker. Its replication port listens on every address
- * whatever is configured, so run it in a network namespace that has only the loopback interface
- * where that matters.
+ * Runs an Apache RocketMQ 5.5.0 name server and broker. The broker's replication port listens on
+ * all network interfaces regardless of the configuration. To avoid exposing it, run the test in a
+ * network namespace that has only the loopback interface.
  */
 final class RocketMqServer implements MessageServer {
     private static final String HOST = "127.0.0.1";

@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** The servers that the tests can be run on. */
 public enum ServerKind {
-    /** The node under test, from the installed tree. */
+    /** The Waystation node under test, run from the installation directory. */
     WAYSTATION,
     /** Apache RocketMQ 5.5.0, the reference implementation for compatibility tests. */
     ROCKETMQ;

@@ -107,7 +107,8 @@ final class ServerProcess {
         process.destroy();
         awaitExit(all);
         try {
-            // The handle may report the exit before the exit code is available.
+            // Wait once more, because the ProcessHandle may report the exit before the Process has
+            // the exit code.
             return process.waitFor();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -49,8 +49,8 @@ public final class SmallDisk implements AutoCloseable {
                                             .formatted(mib, directory, READY))
                             .redirectErrorStream(true)
                             .start();
-            // The holder process reads its input until EOF, so it exits however this JVM
-            // terminates.
+            // The holder process keeps the mount namespace alive. It reads its standard input until
+            // EOF, so it exits when this JVM does, even if the JVM is killed.
             BufferedReader output = holder.inputReader();
             if (READY.equals(output.readLine())) {
                 return Optional.of(new SmallDisk(directory, holder));

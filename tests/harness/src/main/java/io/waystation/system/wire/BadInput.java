@@ -144,7 +144,8 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
     }
 
     private static byte[] unknownCode(RandomGenerator random) {
-        // The code is higher than Waystation's own codes, but fits the 16 bits of a binary header.
+        // Use an unknown request code that is higher than Waystation's own codes but still fits the
+        // 16 bits of a binary header.
         return frame(25_000 + random.nextInt(5_000), Map.of("a", "b"), new byte[10]);
     }
 

@@ -85,7 +85,10 @@ public final class TestCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** Returns the master of the first group, which is the JMS home group. */
+    /**
+     * Returns the master of the first broker group, to which JMS clients connect (the JMS home
+     * group).
+     */
     public ReplicaStatus master() {
         return nodes.awaitMasters(TIMEOUT).master(GROUP).orElseThrow();
     }
@@ -93,7 +96,8 @@ public final class TestCluster implements AutoCloseable {
     /** Creates the console account that {@link #command} uses. */
     public void createAdministrator() throws IOException, InterruptedException {
         Path codeFile = directory.resolve("n1/data/setup-code");
-        // The console starts after the broker is ready. The test's timeout bounds this wait.
+        // Wait for the console to write the setup code; it starts only after the broker is ready.
+        // The test's timeout bounds this wait.
         while (!Files.exists(codeFile)) {
             Thread.sleep(50);
         }
@@ -124,7 +128,10 @@ public final class TestCluster implements AutoCloseable {
         return waystation(arguments, "--console", consoleUrl(), "--user", "admin");
     }
 
-    /** Runs {@code bin/waystation} as a node's local operator and returns its output. */
+    /**
+     * Runs {@code bin/waystation} with a node's home directory instead of a console account, and
+     * returns its output.
+     */
     public String commandOn(String node, String... arguments)
             throws IOException, InterruptedException {
         return waystation(arguments, "--home=" + directory.resolve(node));

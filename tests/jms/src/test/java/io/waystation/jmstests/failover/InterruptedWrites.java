@@ -35,7 +35,12 @@ final class InterruptedWrites implements AutoCloseable {
     private final JMSContext worker;
     private CompletableFuture<Void> calls;
 
-    /** Prepares the transaction. The observer is connected without a relay. */
+    /**
+     * Connects through a relay and prepares a transaction that consumes one message and sends
+     * another, without committing it.
+     *
+     * @param observer a context that is connected without the relay, used to inspect the queues
+     */
     InterruptedWrites(String masterAddress, JMSContext observer) throws IOException {
         this.observer = observer;
         broker = new RelayedBroker(masterAddress);

@@ -44,8 +44,8 @@ class MasterFailoverTest {
     private static final Queue OUT = new WaystationQueue("ORDERS.OUT");
 
     /**
-     * The time allowed for an isolated master to wrongly acknowledge writes that it cannot
-     * replicate.
+     * How long the test waits for responses from a partitioned master before killing it. This gives
+     * a faulty master time to acknowledge writes that it cannot replicate.
      */
     private static final long ISOLATION_MS = 500;
 
@@ -137,8 +137,9 @@ class MasterFailoverTest {
     }
 
     /**
-     * Kills the master with two sets of writes in flight: applied ones that a retry could
-     * duplicate, and unreplicated ones that the client must resend.
+     * Kills the master while two sets of writes are in flight. The first set has already been
+     * applied, so a retry must not duplicate it. The second set has not been replicated, so the
+     * client must resend it.
      */
     private static void killMaster(TestCluster cluster, ExecutorService threads) throws Exception {
         LocalCluster nodes = cluster.nodes();

@@ -134,7 +134,7 @@ class NetworkFaultTest extends JmsFixture {
                 closeLater(broker.factory("failoverTimeoutMs=200").createContext())
                         .createConsumer(queue);
         send(queue, "a");
-        // Leaves the message in the client's buffer.
+        // Receiving with the wrong body type fails and leaves the message in the client's buffer.
         assertThrows(MessageFormatRuntimeException.class, () -> consumer.receiveBody(Long.class));
         broker.relay.hold(TcpRelay.Direction.BACKWARD);
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();

@@ -43,7 +43,8 @@ class AccessControlTest extends JmsFixture {
         assertThrows(
                 JMSSecurityException.class,
                 () -> {
-                    // The brokers apply the setting shortly after the command returns.
+                    // Connect repeatedly until a connection is rejected, because the brokers enable
+                    // access control shortly after the command returns.
                     while (!Thread.interrupted()) {
                         secured.createConnection().close();
                     }

@@ -40,8 +40,8 @@ abstract class SpecFixture extends JmsFixture {
     }
 
     /**
-     * Skips the rest of the test when running against Artemis, which behaves differently from this
-     * point.
+     * Skips the rest of the test when running against Artemis. Call it before assertions for which
+     * Artemis is known to behave differently.
      */
     static void referenceDiffers(String difference) {
         assumeFalse(IS_REFERENCE, "Artemis " + difference);

@@ -42,8 +42,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Two nodes without the console role and with the same API port. One gets the port; the other
- * starts without it and is managed through the first.
+ * Tests the HTTP API on two nodes that do not have the console role. Both are configured with the
+ * same API port, so only one can bind it. The other starts without an API and is managed through
+ * the first.
  */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

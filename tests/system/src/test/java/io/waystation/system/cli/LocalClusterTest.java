@@ -106,8 +106,9 @@ final class LocalClusterTest {
     }
 
     /**
-     * Asserts that JFR can sample the node's threads. SOFAJRaft installs a handler for the signal
-     * that the JVM uses to suspend threads, unless the JVM is configured to use another.
+     * Asserts that Java Flight Recorder can sample the node's threads. The JVM suspends threads for
+     * sampling with a signal that SOFAJRaft also installs a handler for, so the node must configure
+     * the JVM to use a different signal.
      */
     private void checkProfile(String pid) throws Exception {
         Path file = directory.resolve("profile.jfr");

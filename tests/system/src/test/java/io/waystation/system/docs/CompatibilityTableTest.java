@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Every supported operation in the compatibility and feature tables names an existing test. */
+/**
+ * Checks that every supported operation in the documentation's compatibility and feature tables
+ * names an existing test.
+ */
 final class CompatibilityTableTest {
     private static final Set<String> STATES = Set.of("works", "partly", "not");
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Every relative link in the manual leads to an existing file and heading. */
+/** Checks that every relative link in the manual leads to an existing file and heading. */
 final class DocumentationLinksTest {
     private static final Path ROOT = Locations.root();
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Every command in the table of {@code docs/recovery.md} is executed by a test on real nodes. */
+/**
+ * Checks that every command in the table of {@code docs/recovery.md} is executed by a test on real
+ * nodes.
+ */
 final class RunbookTest {
     private static final Pattern USE = Pattern.compile("Runbook\\.command\\(\\s*\"([^\"]+)\"");
 
@@ -36,8 +39,8 @@ final class RunbookTest {
     }
 
     /**
-     * A command or option in the table's last column would not be covered by {@link
-     * #aTestExecutesEachRow}.
+     * Checks that the table's last column mentions no command or option, because {@link
+     * #aTestExecutesEachRow} does not cover that column.
      */
     @Test
     void theDetailsNameNoFurtherCommand() throws IOException {

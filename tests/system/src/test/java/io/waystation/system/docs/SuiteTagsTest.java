@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Every long test belongs to a suite that {@code tests/README.md} lists. */
+/** Checks that every long-running test belongs to a suite that {@code tests/README.md} lists. */
 final class SuiteTagsTest {
     private static final String FULL = "@Tag(\"full\")";
     private static final Pattern SUITE = Pattern.compile("`(\\w+)`[, ]");

@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The procedures of docs/backup.md on three real nodes. */
+/** Tests the procedures of {@code docs/backup.md} on three real nodes. */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
 @Tag("recovery")
@@ -115,7 +115,10 @@ final class ClusterBackupTest {
         }
     }
 
-    /** Waits until the replicas of each group agree on the state digest. */
+    /**
+     * Waits until all replicas of each group report the same digest of their state, and returns one
+     * "group digest" entry per group.
+     */
     private static Set<String> digests(ThreeNodes nodes) {
         try (Waystation client = nodes.connect()) {
             return Awaitility.await()

@@ -218,7 +218,8 @@ final class ConfigurationCommandsTest {
 
     /** Runs a configuration change once and checks that it creates the given revision. */
     private void change(long revision, String node, String... arguments) {
-        // The first query also waits until the node reaches a controller leader.
+        // Reading the revision also waits until the node can reach a controller leader, which the
+        // change requires.
         assertEquals(revision - 1, revision(node));
         nodes.run(node, arguments);
         assertEquals(revision, revision(node));

@@ -52,7 +52,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The procedures of docs/disaster-recovery.md, on real nodes with an unmodified RocketMQ client.
+ * Tests the procedures of {@code docs/disaster-recovery.md} on real nodes with an unmodified
+ * RocketMQ client.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -148,7 +149,8 @@ final class DisasterRecoveryTest {
                 acknowledged.removeIf(location -> location.contains("lost"));
             }
             List.of("kill a1", "kill a2", "restart b1", "restart b2").forEach(sites::cluster);
-            // Without --yes the command only previews, and names a position once b has a master.
+            // Wait until site b has a master. Without --yes the command only prints a preview,
+            // which then includes the log position that the site keeps.
             eventually()
                     .until(
                             () -> sites.run("b2", "dr failover --to b").err(),

@@ -32,7 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster of one node, with the default retention, on a small file system that fills up. */
+/**
+ * Tests a single-node cluster with the default retention settings on a small file system that fills
+ * up.
+ */
 @Tag("full")
 @Tag("node")
 final class DiskPressureDrillTest {
@@ -67,22 +70,24 @@ final class DiskPressureDrillTest {
             assertTrue(slow.minOffset(QUEUE) <= CONSUMED);
 
             disk.fill("others", 0);
-            // On a full disk a change can fail until the node has deleted its emergency reserve
-            // file.
+            // Retry the configuration change. On a full disk it can fail until the node has freed
+            // space by deleting its emergency reserve file.
             await().until(
                             () -> set(disk, "retentionBytes=1000000"),
                             outcome -> outcome.code() == 0);
             await().until(() -> slow.minOffset(QUEUE) > CONSUMED && isStored(producer));
             assertTrue(alarms(client, server).contains("UNREAD_DELETED slow"));
 
-            // Once the disk reserve is used up too, the controller's and the console's writes fail.
+            // Keep filling the disk until the reserved space is used up too. Writes by the
+            // controller and the console then fail, and so does the configuration change.
             await().until(
                             () -> {
                                 disk.fill("others", 0);
                                 return set(disk, "retentionHours=" + ++hours).code() != 0;
                             });
             disk.remove("others");
-            // Only a successful change shows that the controller and the console write again.
+            // A successful configuration change proves that the controller and the console can
+            // write again.
 
             await().until(() -> set(disk, "retentionHours=48"), outcome -> outcome.code() == 0);
             await().until(() -> isStored(producer));

@@ -39,8 +39,9 @@ final class DrillTest {
     }
 
     /**
-     * Runs only in the long tier. The short tier covers the same plugin through {@code sync}, and
-     * {@code async} with in-process brokers.
+     * Tests a failover with the {@code async} strategy. The default build skips this test: it
+     * already tests the same replication plugin with the {@code sync} strategy, and tests {@code
+     * async} with in-process brokers.
      */
     @Test
     @Tag("full")
@@ -81,8 +82,9 @@ final class DrillTest {
     }
 
     /**
-     * The short tier runs one switchover and one site partition. The long tier runs ten switchovers
-     * and ten site partitions or kills.
+     * Tests that messages lost in site faults are quarantined. The default build runs one
+     * switchover and one site partition. The long tier runs ten switchovers and ten site partitions
+     * or kills.
      */
     @Test
     @Tag("dr")
@@ -169,8 +171,8 @@ final class DrillTest {
         }
         assertEquals(rounds, report.get("stops").size());
         for (JsonNode stop : report.get("stops")) {
-            // Only recovery is asserted, because its duration depends on the machine; see
-            // docs/benchmarks.md.
+            // Assert only that the cluster recovered, not how fast, because that depends on the
+            // machine. See docs/benchmarks.md for timings.
             assertTrue(stop.get("ms").asLong() >= 0, report::toPrettyString);
         }
     }

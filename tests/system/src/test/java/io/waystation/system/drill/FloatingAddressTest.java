@@ -27,8 +27,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * RocketMQ clients with default settings follow a floating address while the old master stays away.
- * Prints how long each was interrupted. {@code -Ddrill.strategy} selects the strategy.
+ * Tests that RocketMQ clients with default settings reach the new master through a floating IP
+ * address while the old master remains unavailable. Prints how long each client was interrupted.
+ * {@code -Ddrill.strategy} selects the replication strategy.
  */
 @Tag("full")
 @Tag("drills")
@@ -74,7 +75,8 @@ final class FloatingAddressTest {
             }
             for (Failure failure : Failure.values()) {
                 awaitHealthy(network);
-                // Consumers send their first offsets after 10 s.
+                // Let the clients run for 10 s first, because RocketMQ consumers commit their first
+                // offsets only after that time.
                 awaitDelivery(System.currentTimeMillis() + 10_000);
                 measure(network, failure);
             }
@@ -114,7 +116,10 @@ final class FloatingAddressTest {
         }
     }
 
-    /** Waits until exactly one host has the address, and it is not the former holder. */
+    /**
+     * Waits until exactly one host has the floating IP address and that host is not {@code former}.
+     * Returns its number.
+     */
     private static int awaitHolder(SwitchedNetwork network, int former) {
         return await().until(
                         () -> holders(network),

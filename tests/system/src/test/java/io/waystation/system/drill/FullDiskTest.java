@@ -66,7 +66,10 @@ final class FullDiskTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** Twice the interval at which committed records are copied to LMDB. */
+    /**
+     * The time to wait for a write to LMDB. It is twice the interval at which committed records are
+     * copied there.
+     */
     private static final Duration LMDB_WRITE_WAIT = Duration.ofSeconds(2);
 
     static final List<String> SMALL =
@@ -192,8 +195,9 @@ final class FullDiskTest {
             awaitRefusal(producer, "T-many", LARGE_BYTES);
             PullConsumer consumer = client.pullConsumer("G-many");
             Map<QueueRef, Long> before = await().until(() -> oldest(consumer), it -> true);
-            // Some sends succeed before retention deletes anything, because the journal also frees
-            // space. Retention checks the disk every 10 s, and pauses for a minute after a
+            // Wait until sends succeed and retention has deleted messages. A successful send alone
+            // does not prove a deletion, because the journal also frees space. The timeout is long
+            // because retention checks the disk every 10 s and pauses for a minute after a
             // deletion.
             await().atMost(TIMEOUT.multipliedBy(2))
                     .until(

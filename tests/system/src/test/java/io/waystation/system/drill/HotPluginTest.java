@@ -170,8 +170,8 @@ final class HotPluginTest {
             producer.send(Message.of(REMOVAL_TOPIC, "before").withOrderingKey("key"));
             Path aside = directory.resolve("aside.jar");
             doAndAwaitLogs(REMOVED_LOG, () -> Files.move(plugin, aside));
-            // The master tries to hand over before it steps down, so it may not have stepped down
-            // yet.
+            // Wait for the master to step down. It does not do so immediately, because it first
+            // attempts a hand-over to another replica.
             await().until(this::hasNoMaster);
 
             assertEquals(List.of("before"), stored(client, REMOVAL_TOPIC));

@@ -21,8 +21,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Kills a node with SIGKILL at random moments under load: once by default, 5 times in the long
- * tier, or as set by {@code -Dkills=}. {@code -Dseed=} repeats the timing of a run.
+ * Kills a node with SIGKILL at random times under load. The number of kills is 1 by default and 5
+ * in the long test tier; {@code -Dkills=} overrides it. {@code -Dseed=} repeats the timing of a
+ * run.
  */
 @Tag("drills")
 final class KillUnderLoadTest {

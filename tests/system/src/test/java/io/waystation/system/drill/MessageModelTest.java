@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Checks a node against a model of RocketMQ's guarantees while the node is killed: twice, or as set
- * by {@code -Dmodel.kills=}. {@code -Dseed=} repeats the operations of a run.
+ * Checks a node against a model of RocketMQ's guarantees while the node is killed and restarted.
+ * {@code -Dmodel.kills=} sets the number of kills, which is 2 by default. {@code -Dseed=} repeats
+ * the operations of a run.
  */
 @Tag("full")
 @Tag("drills")
@@ -35,8 +36,9 @@ final class MessageModelTest {
                                 List.of(
                                         "broker.transaction.timeoutMs=1000",
                                         "broker.transaction.checkIntervalMs=1000",
-                                        // A slow producer may miss many checks, which must not roll
-                                        // back its transaction.
+                                        // Allow many transaction checks, so that the broker does
+                                        // not roll back the transaction of a slow producer that
+                                        // misses them.
                                         "broker.transaction.checksMax=1000"));
         try (MessageServer server = ServerKind.WAYSTATION.create(settings)) {
             server.start();

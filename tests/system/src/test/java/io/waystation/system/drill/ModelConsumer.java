@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The POP consumer of a {@link ModelDrill}, which handles each message in a seeded random way. Not
- * thread-safe.
+ * The POP consumer of a {@link ModelDrill}. A seeded random generator decides how it handles each
+ * message. Not thread-safe.
  */
 final class ModelConsumer {
     static final int POP_MAX = 16;
@@ -62,7 +62,8 @@ final class ModelConsumer {
         try {
             batch = consumer.pop(messagesMax, waitMs);
         } catch (WaystationException failure) {
-            // If the broker did deliver messages, it redelivers them after their invisible time.
+            // The failure can be ignored. Any messages that the broker popped for this request are
+            // redelivered after their invisible time.
             return;
         }
         List<PoppedMessage> consumed = new ArrayList<>();

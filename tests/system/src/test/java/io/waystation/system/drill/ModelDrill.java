@@ -216,8 +216,8 @@ public final class ModelDrill {
                     open.removeAll(poison);
                     return open.isEmpty() && deadLetters(client).containsAll(poison);
                 });
-        // Any message may be checked here, including those that became visible after the topic was
-        // read.
+        // Only poison messages may be dead-lettered. This holds for all messages, including those
+        // that became visible after the topic was read.
         Set<String> wronglyDead = deadLetters(client);
         wronglyDead.removeIf(ModelConsumer::isPoison);
         wronglyDead.forEach(key -> violations.add("dead before its last attempt: " + key));

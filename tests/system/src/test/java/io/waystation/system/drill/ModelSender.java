@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A producer of a {@link ModelDrill}, which synchronously sends messages of seeded random kinds.
- * Not thread-safe.
+ * A producer of a {@link ModelDrill}. It sends synchronously, and a seeded random generator chooses
+ * the kind of each message. Not thread-safe.
  */
 final class ModelSender {
     private static final int TIMEOUT_MS = 5_000;

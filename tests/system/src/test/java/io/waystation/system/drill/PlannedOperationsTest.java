@@ -87,8 +87,8 @@ final class PlannedOperationsTest {
     }
 
     /**
-     * RocketMQ clients normally refresh routes every 30 s. These refresh once an hour, so they keep
-     * the old master's address.
+     * Tests RocketMQ clients that still have the old master's address after a hand-over. To keep
+     * the route stale, they refresh routes once an hour instead of every 30 s.
      */
     @ParameterizedTest
     @EnumSource(ClientVersion.class)

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Tracks the POP state of each message and reports illegal deliveries: of an acknowledged message,
- * before the invisible time has expired, without a higher attempt number, or beyond the attempt
- * limit. Thread-safe.
+ * Tracks the POP state of each message and reports illegal deliveries. A delivery is illegal if the
+ * message was already acknowledged, its invisible time has not expired, its attempt number has not
+ * increased, or it exceeds the attempt limit. Thread-safe.
  */
 final class PopModel {
     private final int attemptsMax;

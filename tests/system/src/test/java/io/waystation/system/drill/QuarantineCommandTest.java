@@ -44,9 +44,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Tests the {@code quarantine} commands on three {@code async} nodes. A master acknowledges
- * unreplicated messages, is killed, and returns after a failover; its truncated tail is then
- * listed, exported and republished.
+ * Tests the {@code quarantine} commands on three nodes with {@code async} replication. A master
+ * acknowledges unreplicated messages, is killed, and restarts after a failover. It then truncates
+ * those messages from its log and quarantines them. The test lists, exports and republishes this
+ * log tail.
  */
 @DisabledIfSystemProperty(
         named = "server",
@@ -181,10 +182,12 @@ final class QuarantineCommandTest {
                     send(producer);
                 }
             }
-            // A readable message is committed, so every replica has it.
+            // Reading the messages back confirms that every replica has them, because only
+            // committed messages are readable.
             assertOnce(acknowledged);
             try (Producer producer = producer(client, REFUSAL_TIMEOUT)) {
-                // The producer must be connected before the kill, after which the lease is short.
+                // Connect the producer now, with a first send. After the other nodes are killed,
+                // the master accepts writes only briefly, until its lease expires.
                 send(producer);
                 Thread kill =
                         Thread.ofPlatform().start(() -> nodes.cluster().killAll(others(master)));

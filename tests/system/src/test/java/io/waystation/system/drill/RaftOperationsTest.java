@@ -65,7 +65,11 @@ final class RaftOperationsTest {
         }
     }
 
-    /** Adds or removes the node's replica, with a command to the node {@code console}. */
+    /**
+     * Adds or removes the replica on {@code node}.
+     *
+     * @param console the name of the node on which the command runs
+     */
     private void setMember(String node, boolean isMember, String console) throws Exception {
         nodes.awaitStable(console);
         nodes.run(

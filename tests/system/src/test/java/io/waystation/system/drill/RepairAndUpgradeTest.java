@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A cluster is grown, repaired and upgraded by the commands that an operator uses. */
+/** Tests growing, repairing and upgrading a cluster with the commands that an operator uses. */
 @Tag("full")
 @Tag("upgrade")
 @DisabledIfSystemProperty(
@@ -95,7 +95,11 @@ final class RepairAndUpgradeTest {
         assertEquals(List.of("2.0", "2.0", "2.0"), runningReleases());
     }
 
-    /** Replaces every file of the tree, as a package manager does, and publishes it. */
+    /**
+     * Installs a version as a package manager does. Replaces every file in the installation
+     * directory, and then runs the {@code publish-release} script, so that nodes use the new
+     * version at their next start.
+     */
     private void install(String version) throws Exception {
         String script =
                 "rm -rf \"$2\"; cp -a \"$1\" \"$2\"; echo $3 > \"$2/VERSION\"; \"$0\" \"$2\"";

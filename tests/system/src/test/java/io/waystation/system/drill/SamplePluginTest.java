@@ -30,8 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Tests the jar built from {@code plugins/sample-strategy} in a running node. The node waits for
- * the plugin, which is then installed, replaced, put on hold, removed and reinstalled under load.
+ * Tests the replication plugin built from {@code plugins/sample-strategy} in a running node. The
+ * node starts without the plugin and waits for it. The plugin is then installed, replaced, removed
+ * and reinstalled under load. The test also checks the plugin's maintenance hold, which rejects
+ * writes while a marker file exists.
  */
 @DisabledIfSystemProperty(
         named = "server",

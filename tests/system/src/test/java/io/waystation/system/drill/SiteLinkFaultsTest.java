@@ -37,8 +37,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tests the DR loss limit and a misconfigured mirror, on real nodes behind relays with 50 ms of
- * delay.
+ * Tests the disaster-recovery limit on unmirrored data, and a misconfigured mirror site. The sites
+ * are real nodes that are connected through TCP relays with 50 ms of delay.
  */
 @Tag("full")
 @Tag("dr")
@@ -86,7 +86,10 @@ final class SiteLinkFaultsTest {
         assertEquals(Map.of(), cluster.sites().quarantinedBytes("a"));
     }
 
-    /** Sends one MiB at a time, until a send is refused or the limit is exceeded. */
+    /**
+     * Disconnects the sites and sends 1 MiB messages until a send is refused or the lag limit is
+     * exceeded. Returns the numbers of the acknowledged messages.
+     */
     private Set<String> sendBehindACutLink(String action) {
         create(
                 Map.of(
@@ -120,7 +123,8 @@ final class SiteLinkFaultsTest {
         String linked = Files.readString(settings);
         SharedLinkKey wrong = SharedLinkKey.create(keys);
         cluster.start(ThreeNodes.LIMIT);
-        // The mirror becomes another cluster: an upgraded node at level 1, with data of its own.
+        // Turn the mirror into an unrelated cluster that has its own data and, like a node upgraded
+        // from the first release, is at feature level 1.
         cluster.kill("b1");
         Files.move(directory.resolve("b1/data"), directory.resolve("former-mirror"));
         Files.createDirectories(directory.resolve("b1/data/groups"));
@@ -164,7 +168,8 @@ final class SiteLinkFaultsTest {
                                 1, 1, ClusterPlan.SINGLE, settings, SiteLayout.TWO_AND_WITNESS),
                         Locations.installation().resolve("bin/waystation"),
                         System.out::println);
-        // Creates the relays, which must exist before the nodes start.
+        // Healing the site links creates their TCP relays as a side effect. The relays must exist
+        // before the nodes start.
         cluster.sites().heal();
     }
 

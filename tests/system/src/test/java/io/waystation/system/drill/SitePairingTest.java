@@ -69,7 +69,8 @@ final class SitePairingTest {
             sendDeferred(west);
             west.cluster().kill(NODE);
             east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            // Without --yes the command only previews, and names a position once east has a master.
+            // Wait until site east has a master. Without --yes the command only prints a preview,
+            // which then includes the log position that the site keeps.
             east.await(
                     "a failover preview",
                     () ->
@@ -81,7 +82,7 @@ final class SitePairingTest {
             awaitLink(west, "mirroring");
 
             String tail = west.query(NODE, "quarantine", "list").at("/0/id").asText();
-            // The preview succeeds once this site can reach the group's master.
+            // Poll the dry run, which succeeds once this site can reach the group's master.
             JsonNode unused = west.query(NODE, "quarantine", "republish", tail, "--dry-run");
             String first = west.run(NODE, "quarantine", "republish", tail).toString();
             assertTrue(first.contains("not due yet"), first);

@@ -176,7 +176,8 @@ class MonitoredNodeTest {
                     new ArrayList<>(
                             JSON.readTree(SHIPPED.resolve("grafana-dashboard.json").toFile())
                                     .findValuesAsText("expr"));
-            // Without its threshold, a rule must find data on a healthy node.
+            // Also check the query of each alert rule. Strip its threshold comparison, so that the
+            // query returns data on a healthy node.
             rules.findValuesAsText("query")
                     .forEach(rule -> queries.add(rule.replaceFirst(" (>|==) \\S+$", "")));
             for (String query : queries) {

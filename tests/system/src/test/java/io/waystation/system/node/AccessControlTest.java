@@ -293,7 +293,10 @@ final class AccessControlTest extends ClientTest {
         }
     }
 
-    /** The node's console and commands run with {@code --home} also send requests to brokers. */
+    /**
+     * Checks that access control does not lock out the node's own tools. Its console, and commands
+     * that are run with {@code --home}, also send requests to brokers.
+     */
     @Test
     void theNodeItselfIsNotLockedOut() throws Exception {
         String home = server().directory().toString();

@@ -117,8 +117,8 @@ final class DamagedNodeTest extends ClientTest {
         for (String directory : List.of("segments", "state")) {
             Path file = fileWith(directory, "data.mdb");
             byte[] intact = Files.readAllBytes(file);
-            // The state file may end with free pages, whose loss is harmless, so only its header is
-            // kept.
+            // Truncate the state file to its header. A smaller truncation might remove only free
+            // pages, which is harmless.
             int kept = directory.equals("state") ? LMDB_HEADER_BYTES : intact.length * 2 / 3;
             Files.write(file, Arrays.copyOf(intact, kept));
             assertRefusesToStart(file);

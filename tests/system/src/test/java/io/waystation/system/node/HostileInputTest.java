@@ -55,7 +55,8 @@ final class HostileInputTest extends ClientTest {
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
     /**
-     * The number of connections opened after each garbage collection, so that Netty reports leaks.
+     * The number of connections to open after each garbage collection. Netty reports leaked buffers
+     * only when it allocates again, which these connections trigger.
      */
     private static final int AFTER_GC = 10;
 
@@ -64,7 +65,10 @@ final class HostileInputTest extends ClientTest {
     /** Raises the attach timeout of {@code jcmd}, which is 10 s by default. */
     private static final String ATTACH_TIMEOUT_OPTION = "-J-Dsun.tools.attach.attachTimeout=120000";
 
-    /** The number of files per round that the store and the well-behaved clients may open. */
+    /**
+     * The allowed growth in open file descriptors per round, which the store and the well-behaved
+     * clients may cause.
+     */
     private static final int FILES_SLACK = 4;
 
     /** The heap has a fixed size, so that resizing it does not count as growth. */
@@ -149,8 +153,8 @@ final class HostileInputTest extends ClientTest {
     }
 
     /**
-     * Runs a full collection and returns the size of what remains. Netty then logs the buffers that
-     * were collected without a release, as soon as it allocates again.
+     * Runs a full garbage collection in the node and returns its live heap size. At its next
+     * allocation, Netty then logs any buffers that were collected without having been released.
      */
     private long liveHeapBytes() throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();

@@ -42,7 +42,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A node with 1,024 file descriptors, and RocketMQ's clients at the limits of size and memory. */
+/**
+ * Tests a node that is limited to 1,024 file descriptors, and tests RocketMQ's clients at the size
+ * and memory limits.
+ */
 @Tag("node")
 final class ResourceLimitsTest extends ClientTest {
     private static final int SEND_V2 = 310;
@@ -217,7 +220,11 @@ final class ResourceLimitsTest extends ClientTest {
         assertFalse(log().contains("of responses are unread"), server().logTail());
     }
 
-    /** Without a spare file the journal only refuses sends, and the group does not stop. */
+    /**
+     * Waits until the journal has preallocated its next file. Without that spare file, a lack of
+     * file descriptors only makes the journal refuse sends, whereas the test needs the broker group
+     * to stop.
+     */
     private void awaitSpareJournalFile() {
         Path journal =
                 server().directory().resolve("data/groups/" + server().brokerName() + "/journal");

@@ -91,7 +91,8 @@ final class DebianContainer {
     void kill() throws IOException, InterruptedException {
         nspawn.children().forEach(ProcessHandle::destroyForcibly);
         nspawn.waitFor();
-        // JUnit's cleanup of the temporary directory would warn about every absolute symbolic link.
+        // Delete the directory here, because JUnit's own cleanup would warn about every absolute
+        // symbolic link in it.
         Shell.HOST.run("rm -rf --one-file-system \"$1\"", root);
     }
 }

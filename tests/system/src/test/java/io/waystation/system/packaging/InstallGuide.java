@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The code blocks of docs/install.md, by the name that follows their language. */
+/**
+ * Reads the fenced code blocks of {@code docs/install.md}. A block's name is the word after the
+ * language on its opening fence.
+ */
 final class InstallGuide {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w* ?(\\S*)\n(.*?)^```$");
 

@@ -137,7 +137,8 @@ class PackagesTest {
     @Test
     void theRpmKeepsMessagesThroughAnUpgradeAndARemoval(@TempDir Path directory) throws Exception {
         Shell system = boot(directory);
-        // Debian's RPM database does not list glibc and the other requirements.
+        // Skip the dependency check, because the RPM database on Debian does not list glibc or the
+        // package's other dependencies.
         String install = block("install-rpm").replace("--upgrade", "--upgrade --nodeps");
 
         assertFirstStart(system, system.run(install));
@@ -260,7 +261,8 @@ class PackagesTest {
                     "waystation receive greetings --nameserver host" + n + ":9876 | grep hello");
         }
         hosts.get(0).run("waystation stop");
-        // An application retries its sends while the first node fails over.
+        // Retry the sends, as an application would, until the failover from the stopped first node
+        // is complete.
         for (int n = 2; n <= 3; n++) {
             await(client, "waystation send greetings again --nameserver host" + n + ":9876");
         }

@@ -199,7 +199,10 @@ final class DelayedDeliveryTest extends ClientTest {
                 .toList();
     }
 
-    /** The broker's {@code TimerTest} checks in simulated time that no message is late. */
+    /**
+     * Asserts that a message was not delivered before it was due. Late delivery is not checked
+     * here; the broker's {@code TimerTest} covers it in simulated time.
+     */
     private static void assertNotEarly(Received message, long dueMs) {
         long storedMs = message.storedMs();
         assertTrue(storedMs >= dueMs, () -> message.body() + " early by " + (dueMs - storedMs));

@@ -88,7 +88,10 @@ final class LongPollingTest extends ClientTest {
         }
     }
 
-    /** A response before the poll's timeout can only have been caused by the send. */
+    /**
+     * Waits for the pull's response and asserts that it arrived before the long-poll timeout, which
+     * proves that the send woke the pull.
+     */
     private static Pulled awaitArrival(CompletableFuture<Pulled> waiting, long startNs)
             throws Exception {
         Pulled pulled = waiting.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -98,8 +101,8 @@ final class LongPollingTest extends ClientTest {
     }
 
     /**
-     * Pulls until messages are found. The server responds without a match if a message with another
-     * tag arrives before it holds the pull.
+     * Repeats a long-polling pull until it finds messages. A pull returns without a match if a
+     * message with another tag arrives before the server suspends the request.
      */
     private static Pulled pullUntilFound(
             PullConsumer consumer, QueueRef queue, String expression, long offset) {

@@ -63,8 +63,8 @@ final class OwnClientTest extends ClientTest {
     private static final int QUEUES = 4;
 
     /**
-     * A timeout that never expires in a test, because a retried send or an expired POP would cause
-     * a duplicate.
+     * A timeout that is long enough never to expire in a test. If it did expire, the retried send
+     * or the repeated POP delivery would cause a duplicate.
      */
     private static final int LONG_TIMEOUT_MS = 120_000;
 
@@ -242,8 +242,9 @@ final class OwnClientTest extends ClientTest {
     }
 
     /**
-     * Leaves the transactions of bodies that end in "later" unresolved. A check resolves them,
-     * unless the listener was created with {@code UNKNOWN}.
+     * A transaction listener that reports {@code UNKNOWN} for messages whose body ends in "later".
+     * It resolves those transactions when the broker checks them, unless it was constructed with
+     * {@code UNKNOWN} as the check outcome.
      */
     private static final class Outcomes implements TransactionListener {
         private final Queue<String> checked = new ConcurrentLinkedQueue<>();

@@ -59,7 +59,8 @@ final class PushClusteringTest extends ClientTest {
     }
 
     /**
-     * The broker's {@code MembershipTest} checks that members are notified of a change immediately.
+     * Checks that queues are reassigned when a consumer joins or leaves. The broker's {@code
+     * MembershipTest} separately checks that consumers are notified of such a change immediately.
      */
     @EachVersion
     void queuesMoveWhenAMemberJoinsAndLeaves(ClientVersion version) {
@@ -139,7 +140,10 @@ final class PushClusteringTest extends ClientTest {
         awaitShared(producer.queues(topic), one, two);
     }
 
-    /** After a graceful close, a 4.9 consumer would wait 30 s for its pending pulls. */
+    /**
+     * Checks that clients see a TCP reset when the broker is killed. If the connection were closed
+     * gracefully instead, a 4.9 consumer would wait 30 s for its pending pulls.
+     */
     @Test
     @SharesRestart
     @DisabledIfSystemProperty(

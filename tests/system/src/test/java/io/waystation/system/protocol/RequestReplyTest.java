@@ -14,7 +14,8 @@ import io.waystation.system.client.RocketClient;
 /** Tests request-reply messaging, in which a producer waits for the consumer's reply. */
 final class RequestReplyTest extends ClientTest {
     /**
-     * The request timeout. The replier may get its queues only in a later rebalance, after 20 s.
+     * The request timeout. It is long because the replying consumer may be assigned its queues only
+     * in a later rebalance, after 20 s.
      */
     private static final long REQUEST_TIMEOUT_MS = TIMEOUT.toMillis();
 

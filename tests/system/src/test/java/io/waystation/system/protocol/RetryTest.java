@@ -26,7 +26,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Tests that a failed message is redelivered with growing delays and then dead-lettered. */
 final class RetryTest extends ClientTest {
-    /** Level 3 is for the first retry, level 4 for the second. */
+    /**
+     * The broker's delay levels. The first retry uses level 3 (1 s), and the second uses level 4 (2
+     * s).
+     */
     private static final String LEVELS = "1s 1s 1s 2s 2s";
 
     private static final int FIRST_MS = 1_000;

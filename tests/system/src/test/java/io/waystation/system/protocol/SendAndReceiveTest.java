@@ -60,7 +60,8 @@ final class SendAndReceiveTest extends ClientTest {
     @EachVersion
     void resumesAfterAServerPause(ClientVersion version) {
         RocketClient client = connect(version);
-        // Creating the topic first leaves less work for the send with the short timeout.
+        // Create the topic first, so that its creation does not count against the short timeout of
+        // the next send.
         emptyQueue(client);
         Producer producer =
                 client.producer(ProducerOptions.of(group).retries(0).timeoutMs(SEND_TIMEOUT_MS));

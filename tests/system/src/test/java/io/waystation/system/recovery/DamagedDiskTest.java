@@ -65,7 +65,8 @@ final class DamagedDiskTest {
             awaitRepair(nodes, master);
             assertNotEquals(master, nodes.master());
 
-            // The scrub detects the zeroed page at most one minute after the node starts.
+            // Corrupt a page of a stopped slave. The background integrity check (the scrub) detects
+            // it at most one minute after the node starts.
             String zeroed = slaves.getFirst();
             nodes.cluster().stop(zeroed);
             zeroALeaf(sealedFiles(nodes, zeroed).getFirst());
@@ -135,9 +136,9 @@ final class DamagedDiskTest {
     }
 
     /**
-     * Sends a message and waits until the node has committed it. The in-sync set is no proof,
-     * because an idle Raft leader counts the replaced member as in sync until the new one has
-     * joined.
+     * Sends a message and waits until the given node has committed it. Checking the in-sync set
+     * would not be enough: an idle Raft leader still counts a replaced member as in sync until its
+     * replacement has joined.
      */
     private static void awaitReplicationTo(ThreeNodes nodes, String node) throws Exception {
         long before = nodes.cluster().awaitMasters(LIMIT).master(GROUP).orElseThrow().committed();

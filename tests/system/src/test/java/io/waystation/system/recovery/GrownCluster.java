@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster of three node processes, formed with {@code setup}, {@code join} and {@code cluster
- * repair}. The settings of the first node therefore name no other node.
+ * A cluster of three node processes that is built step by step with {@code setup}, {@code join} and
+ * {@code cluster repair}. As a result, the first node's settings file does not list any other node.
  */
 final class GrownCluster implements AutoCloseable {
     static final String GROUP = "broker-a";

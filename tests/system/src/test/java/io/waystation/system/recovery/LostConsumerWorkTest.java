@@ -126,7 +126,8 @@ final class LostConsumerWorkTest {
             client.producer("P2").send(Outgoing.of(TOPIC, "last"));
         }
         node.stop();
-        // An earlier release moves the store to this directory when the node joins a cluster.
+        // Simulate the loss of the store by renaming it with the suffix ".left", as an earlier
+        // release does when a node joins a cluster.
         Path store = node.directory().resolve("data/groups").resolve(node.brokerName());
         Files.move(store, store.resolveSibling(node.brokerName() + ".left"));
         node.start();

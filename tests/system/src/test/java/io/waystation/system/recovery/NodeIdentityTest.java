@@ -179,8 +179,8 @@ final class NodeIdentityTest {
         cluster.run("n3", "broker-group", "hand-over", GROUP, "n2");
         cluster.kill(List.of("n1"));
 
-        // Timers fire in order of due time, so any ten-hour timer that fired early precedes this
-        // one.
+        // Send a message with a short delay as a marker. Timers fire in order of due time, so if
+        // any ten-hour timer fires early, it is delivered before the marker.
         try (Waystation client = cluster.connect();
                 Producer producer = client.producer(ProducerOptions.group("timers"))) {
             await(

@@ -52,8 +52,9 @@ final class OlderDiskTest {
     private final Set<String> acknowledged = new TreeSet<>();
 
     /**
-     * Node n2 is down during the last sends and n1 is rolled back, so only n3's replica and voter
-     * have any record of those messages.
+     * Restores n1 from an older copy of its data and checks that nothing is lost. Node n2 is down
+     * during the last sends, so after the restore only n3's replica and controller voter have any
+     * record of those messages.
      */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async", "raft"})
@@ -71,7 +72,8 @@ final class OlderDiskTest {
             send(nodes, MESSAGES / 2);
             cluster.kill("n2");
             send(nodes, MESSAGES / 2);
-            // Under async, a message is on both remaining replicas once it can be read.
+            // Read the messages first. With async replication, only a successful read shows that
+            // both running replicas have a message.
             assertAllReceived(nodes, "Before");
             cluster.killAll();
             Files.move(data, nodes.home("n1").resolve("lost"));

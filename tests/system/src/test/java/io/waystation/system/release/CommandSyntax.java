@@ -52,8 +52,8 @@ final class CommandSyntax {
     }
 
     /**
-     * Adds one line for each accepted number of values, so that accepting more values only adds
-     * lines.
+     * Adds one line for each number of values that an argument accepts. If a later release accepts
+     * more values, the description only gains lines, which counts as compatible.
      */
     private static void describeArgument(String name, Object argument, Set<String> lines)
             throws ReflectiveOperationException {

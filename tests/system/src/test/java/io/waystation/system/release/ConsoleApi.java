@@ -51,7 +51,8 @@ public final class ConsoleApi implements AutoCloseable {
     }
 
     public JsonNode signIn() {
-        // Repeats, because only a sign-in shows that a node has received the account.
+        // Retry the sign-in, because the account may not have reached this node yet and there is no
+        // other way to check.
         JsonNode session =
                 Deployment.eventually()
                         .until(

@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Node processes, each of which can run an earlier or the current release. There are three nodes,
- * or one standalone node with the strategy {@code single}.
+ * The node processes of an upgrade test. Each node can run an earlier release or the current one.
+ * There are three nodes, or one standalone node if the strategy is {@code single}.
  */
 final class Deployment implements AutoCloseable {
 
@@ -46,7 +46,10 @@ final class Deployment implements AutoCloseable {
                     "not understood|this version does not know|newer release|dropped a"
                             + " message|(message|command|record) of (version|kind)");
 
-    /** Fixtures must open on any later day, so nothing in them may expire. */
+    /**
+     * The nodes' settings. They prevent data from expiring, because recorded fixtures must remain
+     * usable at any later date.
+     */
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "broker.retention.hours",
@@ -74,13 +77,19 @@ final class Deployment implements AutoCloseable {
         cluster = LocalCluster.create(directory, plan, release.program(), line -> {});
     }
 
-    /** Returns the linked one-node clusters a1 and b1. */
+    /**
+     * Returns two single-node sites, with the nodes a1 and b1, that are linked for disaster
+     * recovery.
+     */
     static Deployment ofTwoSites(Release release, String strategy, Path directory) {
         return new Deployment(
                 release, new ClusterPlan(1, 1, strategy, SETTINGS, SiteLayout.TWO), directory);
     }
 
-    /** Returns a wait that ignores exceptions, to retry during elections and node starts. */
+    /**
+     * Returns an Awaitility condition factory that ignores exceptions, for retrying during
+     * elections and node starts.
+     */
     static ConditionFactory eventually() {
         return Awaitility.await()
                 .atMost(TIMEOUT)
@@ -203,7 +212,8 @@ final class Deployment implements AutoCloseable {
     /** Makes a site the primary, and waits until the other one mirrors it. */
     void switchOver(String site) throws IOException, InterruptedException {
         awaitMirroring();
-        // The wait above checks only site a, whose view can predate a restart of site b.
+        // Also wait for site b. awaitMirroring() queries only site a, whose status may date from
+        // before a restart of site b.
         eventually()
                 .until(
                         () -> ThreeNodes.JSON.readTree(runAt("b1", "dr", "status", "--json")),

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The exit codes of commands that succeed, fail and are misused, on a standalone node. */
+/** Records the exit codes of successful, failing and invalid commands on a standalone node. */
 final class ExitCodes {
 
     private static final List<String> RUNNING =
@@ -56,8 +56,10 @@ final class ExitCodes {
     }
 
     /**
-     * Runs the commands that {@code commands} supports with the program of {@code release}, and
-     * returns one line with the exit code for each.
+     * Runs a fixed list of commands and returns one line for each, with its exit code.
+     *
+     * @param commands the release that determines which commands are run
+     * @param release the installation whose program runs them
      */
     static List<String> describe(Released commands, Release release, Deployment nodes)
             throws IOException, InterruptedException {

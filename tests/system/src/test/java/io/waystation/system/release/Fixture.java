@@ -24,7 +24,8 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The data directories of killed nodes of a release, and what they must contain.
+ * An archive of data directories that an earlier release wrote before its nodes were killed,
+ * together with their expected content.
  *
  * @param name a replication strategy, or {@link #SITES}
  */
@@ -127,8 +128,9 @@ record Fixture(Released release, String name) {
                 Waystation client = nodes.connect()) {
             api.signIn();
             if (name.equals("sync")) {
-                // If all replicas have moved to another disk, only an operator can elect one.
-                // Repeats, because an automatic election can overtake any preview of this one.
+                // If all replicas have been moved to another disk, only an operator can elect a
+                // master, so request an unclean election. Retry until there is a master, because
+                // the request can race with an automatic election.
                 Deployment.eventually()
                         .until(
                                 () ->

@@ -18,8 +18,9 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * Describes the public types of a module as lines of the form {@code type: fact}. An incompatible
- * change removes a line or adds an {@link #ABSTRACT} one.
+ * Describes the public API of a module as lines of the form {@code type: fact}, for comparison
+ * between releases. An incompatible change either removes a line or adds a line that contains
+ * {@link #ABSTRACT}.
  */
 final class JavaApi {
 
@@ -37,7 +38,8 @@ final class JavaApi {
 
     static Set<String> describe(Release release, String module)
             throws IOException, ReflectiveOperationException {
-        // Applications use the other JMS classes only through the standard interfaces.
+        // For the JMS modules, include only the top-level package. Applications use the other
+        // classes only through the standard JMS interfaces.
         String classes =
                 module.startsWith("jms-")
                         ? "io/waystation/jms/[^-/]+\\.class"

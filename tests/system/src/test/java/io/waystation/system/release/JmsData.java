@@ -17,8 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * JMS queues, a durable subscription, two prepared XA branches and a queue that is linked to a
- * topic, written under one release and verified under another. Verification consumes the data.
+ * JMS test data that is written under one release and verified under another. It consists of
+ * queues, a durable subscription, two prepared XA branches, and a queue that is linked to a
+ * RocketMQ topic. Verification consumes the data.
  *
  * @param provider the release whose JMS jar the application uses
  * @param name the prefix of all destinations
@@ -42,7 +43,8 @@ record JmsData(Deployment nodes, Release provider, String name) {
 
     void verify(ConsoleApi api) throws Exception {
         run("verify");
-        // The queue has kept its message, its limit, and its position in the linked topic.
+        // Check that the linked queue has kept its message, its size limit, and its read position
+        // in the RocketMQ topic.
         sendThroughTopic(api, "appended-text");
         JsonNode messages = api.get(linkedQueue() + "/messages").path("messages");
         assertEquals(2, messages.size(), messages::toString);

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The HTTP routes, JSON fields with their types, table columns and metrics of a running fixture.
+ * Records the structure of a running fixture's output, for comparison between releases: HTTP
+ * routes, JSON fields with their types, table columns and metrics.
  */
 final class OutputShapes {
 
@@ -115,7 +116,10 @@ final class OutputShapes {
         }
     }
 
-    /** Repeats only the reads, and returns their shapes with those of this instance's writes. */
+    /**
+     * Sends the read requests again and returns a new instance with their results. The write
+     * requests are not repeated; their results are copied from this instance.
+     */
     OutputShapes reread(Fixture fixture, Deployment nodes)
             throws IOException, InterruptedException {
         OutputShapes next = new OutputShapes(fixture, nodes, false);

@@ -69,7 +69,8 @@ final class ReleaseRecorder {
     }
 
     /**
-     * Records the requests that were added to {@link OutputShapes}, without replacing the fixtures.
+     * Updates the golden files after requests were added to {@link OutputShapes}. The recorded
+     * fixtures are left unchanged.
      */
     @Test
     void addedShapes(@TempDir Path directory) throws Exception {

@@ -78,8 +78,8 @@ final class ReleasedDataTest {
         try (Deployment nodes = deploy(fixture)) {
             fixture.openAndVerify(nodes);
             assertSameOutput(fixture, nodes);
-            // The verification made site b the primary. The mirror, site a, must be finalized
-            // first.
+            // openAndVerify() switched the primary to site b. Site a is now the mirror, and the
+            // mirror must be finalized first.
             nodes.finalizeUpgrade("a1");
             nodes.finalizeUpgrade("b1");
             nodes.switchOver("a");

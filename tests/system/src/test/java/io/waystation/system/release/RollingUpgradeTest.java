@@ -17,8 +17,9 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import java.time.Duration;
 
 /**
- * Three nodes of an earlier release are upgraded one by one, downgraded, upgraded again and
- * finalized, while a producer sends. No send fails and nothing is lost.
+ * Tests a rolling upgrade of three nodes from an earlier release while a producer sends. The nodes
+ * are upgraded one by one, downgraded and upgraded again, and the upgrade is then finalized. No
+ * send may fail and no message may be lost.
  */
 @Tag("full")
 @Tag("upgrade")
@@ -129,8 +130,8 @@ final class RollingUpgradeTest {
             nodes.install(node, release);
             load.awaitMore();
             if (node.equals(Deployment.FIRST) && !nodes.isStandalone()) {
-                // Move the masters here, so that each release replicates to slaves of the other
-                // release.
+                // Move all masters to this node, so that masters on the newly installed release
+                // replicate to slaves on the other release.
                 nodes.cluster()
                         .plan()
                         .placement()

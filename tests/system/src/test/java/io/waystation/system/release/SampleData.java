@@ -34,12 +34,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Messages, a consumer offset, timers, a half message and POP receipts, written under one release
- * and verified under another. Verification consumes the data.
+ * Test data that is written under one release and verified under another: messages, a consumer
+ * offset, timers, a half message and POP receipts. Verification consumes the data.
  *
  * @param name the prefix of all topics and groups
- * @param messages every field of the ordinary messages, as the writing release returned them
- * @param dueMs the time at which the near timer fires and the POP receipts expire
+ * @param messages every field of the ordinary messages, as the release that wrote them returned
+ *     them
+ * @param dueMs the time at which the earlier timer fires and the POP receipts expire
  * @param recallHandle the recall handle of a timer that is due in decades
  */
 record SampleData(String name, List<String> messages, long dueMs, String recallHandle) {
@@ -114,8 +115,8 @@ record SampleData(String name, List<String> messages, long dueMs, String recallH
                                                             .queue()));
                             assertEquals(Set.of(), bodies(client, name + "Payments"));
                         });
-        // Skip the deliveries if this machine's clock is so far behind that nothing becomes due in
-        // time.
+        // Skip the delivery checks if this machine's clock is so far behind the recorded due time
+        // that the messages would not become due within the timeout.
         Assumptions.assumingThat(
                 dueMs - System.currentTimeMillis() < Deployment.TIMEOUT.toMillis() / 2,
                 () -> verifyDeliveries(client));

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import java.time.Duration;
 
 /**
- * Upgrades and finalizes two linked sites of the second release while a producer sends. During the
- * upgrade, each release is once the primary for a mirror on the other release. No send may fail and
- * no message may be lost.
+ * Upgrades two linked sites from {@link Released#SECOND} and finalizes the upgrade while a producer
+ * sends. The test covers both mixed configurations: a new primary with an old mirror, and an old
+ * primary with a new mirror. No send may fail and no message may be lost.
  */
 @Tag("full")
 @Tag("upgrade")

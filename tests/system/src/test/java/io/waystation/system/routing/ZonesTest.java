@@ -40,9 +40,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Tests zone-aware routing with one node in each of two zones. Two consumer groups each have a
- * member in both zones: one group rebalances queues between different client versions, and the
- * other uses POP. Both subscribe to a local-first topic and to an ordinary one.
+ * Tests zone-aware routing with one node in each of two zones. There are two consumer groups, each
+ * with one member in each zone. One group rebalances its queues between members of different client
+ * versions, and the other uses POP. Both subscribe to an ordinary topic and to a local-first topic,
+ * whose producers prefer the broker groups in their own zone.
  */
 @DisabledIfSystemProperty(
         named = "server",

@@ -15,7 +15,7 @@ import javax.naming.NamingException;
 final class Provider {
     private Provider() {}
 
-    @SuppressWarnings("BanJNDI") // The context is in memory.
+    @SuppressWarnings("BanJNDI") // The lookup is in memory, not remote.
     static ConnectionFactory factory(String url) {
         Properties environment = new Properties();
         environment.setProperty(
