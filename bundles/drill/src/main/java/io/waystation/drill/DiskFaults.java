@@ -8,9 +8,15 @@ import io.waystation.drill.cluster.NodeDisk;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Kills nodes and changes a disk before they restart. Not thread-safe. */
+/**
+ * Injects disk faults: kills nodes and modifies a node's data directory before they restart. Not
+ * thread-safe.
+ */
 final class DiskFaults {
-    /** The end of a message's label and the start of its padding. */
+    /**
+     * The text by which messages are located in the data files: the character that ends a drill
+     * message's label, followed by the start of its padding.
+     */
     private static final String MESSAGE_TEXT = "|xxxxxxxx";
 
     private final LocalCluster cluster;
@@ -21,7 +27,10 @@ final class DiskFaults {
         this.awaiter = awaiter;
     }
 
-    /** Takes the snapshot that a fault needs, if any, and returns whether it did. */
+    /**
+     * Takes a snapshot of a data directory if the fault needs one, and returns whether a snapshot
+     * was taken.
+     */
     boolean prepare(Fault fault, String node) {
         if (fault != Fault.DISK_ROLLBACK && fault != Fault.DISK_COPY) {
             return false;
@@ -39,14 +48,15 @@ final class DiskFaults {
     /** Kills the nodes that a fault affects. */
     void kill(Fault fault, String node) {
         if (fault == Fault.DISK_ROLLBACK) {
-            // A running replica would correct the older disk at once.
+            // Kill all nodes, because a running replica would immediately bring the rolled-back
+            // disk up to date.
             cluster.killAll();
         } else {
             cluster.kill(node);
         }
     }
 
-    /** Changes the disk of the killed node. */
+    /** Applies a disk fault to the data directory of a node that has been killed. */
     void change(Fault fault, String node) {
         switch (fault) {
             case DISK_EMPTY -> disk(node).empty();

@@ -56,7 +56,7 @@ public final class Drill {
     private static final int QUIET_MS_MAX = 2_500;
     private static final int TARGET_ATTEMPTS_MAX = 20;
 
-    /** The faults during which no failover is required, so sends may stop until the fault ends. */
+    /** The faults that do not require a failover. Sends may stop until such a fault is repaired. */
     private static final Set<Fault> FAULTS_WITHOUT_FAILOVER =
             EnumSet.of(Fault.RESTART_ALL, Fault.PAUSE, Fault.FLAP);
 
@@ -128,8 +128,8 @@ public final class Drill {
                 }
                 Fault fault = options.faults().get(i % options.faults().size());
                 if (sites == null) {
-                    // Rebalance the masters now, as a cluster does automatically after some quiet
-                    // minutes.
+                    // Rebalance the masters now. The cluster would do so automatically, but only
+                    // after it has been stable for some minutes.
                     cluster.rebalanceMasters(RECOVERY_TIMEOUT);
                     round(i, fault);
                 } else {
@@ -224,7 +224,8 @@ public final class Drill {
     private void diskRound(Fault fault, String node) {
         DiskFaults disks = new DiskFaults(cluster, awaiter);
         if (disks.prepare(fault, node)) {
-            // Makes the snapshot stale.
+            // Let more messages be written and replicated, so that the disk snapshot becomes
+            // outdated.
             awaitAcknowledged(QUIET_MS_MAX);
             cluster.awaitInSync(RECOVERY_TIMEOUT);
         }
@@ -318,7 +319,10 @@ public final class Drill {
                 () -> outageMs(round) < 0 ? "no send is acknowledged in " + round.groups() : "");
     }
 
-    /** Waits until as many more sends are acknowledged as the load produces in the given time. */
+    /**
+     * Waits for further acknowledgements. Their number is the configured send rate multiplied by
+     * the given time.
+     */
     private void awaitAcknowledged(int ms) {
         long target = history.acknowledgedCount() + options.ratePerSecond() * (long) ms / 1_000;
         awaiter.await(
@@ -327,8 +331,8 @@ public final class Drill {
     }
 
     /**
-     * Waits until all acknowledged messages are consumed or consumption stops making progress. The
-     * verdict reports any missing messages.
+     * Waits until all acknowledged messages are consumed or consumption stops making progress.
+     * Missing messages are reported later, by the history check.
      */
     private void awaitReceived() {
         try {

@@ -74,7 +74,10 @@ public record DrillOptions(
         this(plan, faults, rounds, seed, ratePerSecond, timeLimit, 0);
     }
 
-    /** Returns these options with a recovery-point limit. */
+    /**
+     * Returns a copy of these options with the given limit on the bytes that a site failover may
+     * lose.
+     */
     public DrillOptions withSiteLossBytesMax(long bytes) {
         return new DrillOptions(plan, faults, rounds, seed, ratePerSecond, timeLimit, bytes);
     }

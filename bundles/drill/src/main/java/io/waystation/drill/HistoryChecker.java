@@ -82,8 +82,9 @@ final class HistoryChecker {
     }
 
     /**
-     * Returns the quarantined messages that their group no longer has. A retained store also
-     * contains messages that were not lost.
+     * Returns the quarantined messages that their broker group no longer has. Not every quarantined
+     * message is lost: when a replica's entire store is quarantined, it also contains messages that
+     * the group still has.
      */
     static Set<ObservedMessage> absentFrom(
             List<ObservedMessage> stored, Set<ObservedMessage> quarantined) {

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
  * The interruption of sends that one fault caused.
  *
  * @param node the affected node, or an empty string for all nodes
- * @param ms the time from the fault until the first send that started after it was acknowledged, in
- *     the slowest affected group; -1 if there was no such send
- * @param clientsMs that time by client type, counting sends to any group
+ * @param ms the time from the fault to the first acknowledgement, in the affected group that
+ *     recovered last. Only sends that started after the fault count; -1 if none was acknowledged
+ * @param clientsMs the same measurement for each client type, counting sends to any group
  */
 public record Outage(Fault fault, String node, long ms, Map<String, Long> clientsMs) {
 

@@ -33,7 +33,10 @@ final class SiteFaults {
     private final Duration timeout;
     private final Set<String> lostSites = new TreeSet<>();
 
-    /** The body size of each message in a retained store, by the store's id. */
+    /**
+     * The body size of each message in each retained store, keyed by the store's id. A retained
+     * store is a replica's former store, which was quarantined when it was replaced.
+     */
     private final Map<String, Map<ObservedMessage, Integer>> retained = new HashMap<>();
 
     private String primary = "a";
@@ -93,7 +96,10 @@ final class SiteFaults {
         awaitEpoch();
     }
 
-    /** Returns the messages of a topic that the lost sites have quarantined. */
+    /**
+     * Returns the messages of a topic that are in quarantine at the sites that were killed or
+     * isolated while they were the primary.
+     */
     Set<ObservedMessage> quarantined(String topic) {
         Set<ObservedMessage> found = new HashSet<>();
         for (String site : lostSites) {
@@ -140,8 +146,9 @@ final class SiteFaults {
     }
 
     /**
-     * Returns the total body size of the messages in a retained store that the group no longer has.
-     * The store also holds mirrored messages, so its size is not the loss.
+     * Returns the total body size of the lost messages in a retained store, which is a former store
+     * that was quarantined. Its size would overstate the loss, because it also holds messages that
+     * were mirrored to the other site.
      */
     static long lostBytes(Map<ObservedMessage, Integer> bodyBytes, List<ObservedMessage> stored) {
         return HistoryChecker.absentFrom(stored, bodyBytes.keySet()).stream()

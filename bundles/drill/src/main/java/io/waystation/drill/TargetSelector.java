@@ -32,9 +32,9 @@ final class TargetSelector {
     /**
      * Returns the target node of a fault, or an empty string if the fault affects all nodes.
      *
-     * <p>Some faults require a master that is, or is not, also the controller leader. If the chosen
-     * group's master does not qualify, this method hands the group over and returns an empty {@code
-     * Optional}, and the caller must try again.
+     * <p>Some faults require a master that is also the controller leader, and others require one
+     * that is not. If the chosen group's master does not qualify, this method moves the master role
+     * to another node and returns an empty {@code Optional}. The caller must then try again.
      */
     Optional<String> select(Fault fault) {
         if (fault == Fault.RESTART_ALL) {

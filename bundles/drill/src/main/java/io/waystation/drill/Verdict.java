@@ -44,8 +44,7 @@ public record Verdict(
     /**
      * Returns whether all guarantees held.
      *
-     * @param tolerated the violations to ignore because the strategy does not guarantee their
-     *     absence
+     * @param tolerated the violations to ignore because the replication strategy permits them
      */
     public boolean isGood(Set<Violation> tolerated) {
         return tolerated.containsAll(violations.keySet());

@@ -42,8 +42,8 @@ public interface RaftLog extends AutoCloseable {
     Map<NodeId, Long> followers();
 
     /**
-     * Returns the voters for which this member's wait after a restart timed out. A voter is removed
-     * from the set when it connects.
+     * Returns the voters that did not respond in time when this member waited for them after its
+     * restart. A voter is removed from the set when it connects.
      */
     Set<NodeId> missingAtElection();
 

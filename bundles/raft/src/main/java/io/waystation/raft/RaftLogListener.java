@@ -33,9 +33,10 @@ public interface RaftLogListener {
 
     /**
      * Returns whether the listener has processed the latest {@link #leaderStarted} and {@link
-     * #leaderStopped} calls. {@link RaftLog#propose} calls this method and rejects the record if it
-     * returns false, because after a failed leadership transfer a stale proposal can have the
-     * current term but not continue the log.
+     * #leaderStopped} calls. {@link RaftLog#propose} rejects a record while this method returns
+     * false. Checking the term is not enough: a leader resumes in the same term after a failed
+     * leadership transfer, so a stale proposal can have the current term but the wrong log
+     * position.
      */
     boolean isUpToDate();
 
@@ -61,9 +62,9 @@ public interface RaftLogListener {
     void beforeTruncate(long lastIndexKept);
 
     /**
-     * Called when the leader lacks frames that this member has committed in this group, because it
-     * was elected from outdated disks. Called once, between {@link #beforeTruncate} and {@link
-     * #rebuildRequired}.
+     * Called when the leader lacks frames that this member has committed in this group. This
+     * happens if the leader was elected by members whose disks were outdated copies. Called once,
+     * between {@link #beforeTruncate} and {@link #rebuildRequired}.
      */
     default void aheadOfLeader(NodeId leader) {
         // This notification is optional, because the rebuild does not depend on it.

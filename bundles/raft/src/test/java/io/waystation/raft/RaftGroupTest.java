@@ -124,7 +124,8 @@ class RaftGroupTest {
                 awaitSnapshots(members, before);
             }
             commit(members, committed, 2);
-            // Keep the member partitioned until the loading of its own snapshot has been counted.
+            // Restart the member while it is partitioned, so that loading its local snapshot is not
+            // mistaken for loading one from the leader.
             members.network().partition(behind);
             Member restarted = members.open(behind);
             int loadsAtStart = restarted.machine().loads();

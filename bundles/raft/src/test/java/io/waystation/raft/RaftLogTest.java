@@ -36,8 +36,8 @@ class RaftLogTest {
     private static final String LARGE = "x".repeat(100_000);
 
     /**
-     * A founder may stop before its first vote while the others already count on it, so its member
-     * number must be stored at once.
+     * A founding member must store its member number at startup. It may stop before its first vote,
+     * when the other members already count it as a voter.
      */
     @Test
     void founderStoresMemberNumberBeforeVoting(@TempDir Path directory) {
@@ -52,8 +52,8 @@ class RaftLogTest {
     }
 
     /**
-     * If an adopted term counted as a vote, the peers would join as new members and no majority
-     * could form.
+     * A restored or copied log already has a term. If that term counted as a vote, the other nodes
+     * would join as new members instead of founding the group, and no majority could form.
      */
     @Test
     void theTermOfAnAdoptedLogIsNotAVote(@TempDir Path directory) {
@@ -92,8 +92,8 @@ class RaftLogTest {
     }
 
     /**
-     * The long election timeout keeps the partitioned leader in office while it appends a record
-     * that no follower receives.
+     * The long election timeout keeps the partitioned leader from stepping down while it appends a
+     * record that no follower receives.
      */
     @Test
     void partitionedLeadersTailIsNeverApplied(@TempDir Path directory) {
@@ -197,8 +197,8 @@ class RaftLogTest {
             append(leader, "under way");
             int stops = leader.stops();
             assertTrue(leader.handOver(partitioned.id()));
-            // A second transfer starts only after the first has timed out. Wait until the listener
-            // has seen both stops.
+            // A second transfer can start only after the first has timed out. Wait until the
+            // listener has received {@code leaderStopped} for both transfers.
             RaftLogCluster.await(() -> leader.handOver(partitioned.id()));
             RaftLogCluster.await(() -> leader.stops() >= stops + 2);
             assertEquals(0, leader.resumptions(), "its proposal is not replicated yet");

@@ -79,8 +79,9 @@ class RaftPowerCutTest {
     }
 
     /**
-     * Runs the traced process, a group whose leader is partitioned periodically. The arguments are
-     * the data directory and the file that lists the acknowledged records.
+     * Runs the child process that {@code strace} records: a Raft group whose leader is partitioned
+     * periodically. The arguments are the data directory and the file that lists the acknowledged
+     * records.
      */
     public static void main(String[] arguments) throws IOException {
         RaftLogCluster members = new RaftLogCluster(Path.of(arguments[0]), QUICK);

@@ -73,7 +73,8 @@ public final class ApiClient implements AutoCloseable {
     }
 
     private String localKey(Path dataDirectory) {
-        // A node replaces its key at each start, before it sends its first response.
+        // Wait for a response before reading the key file. A node writes a new key at each start,
+        // and does so before it responds to any request.
         HttpResponse<String> unused =
                 exchange(HttpRequest.newBuilder(URI.create(url + "/health/live")));
         try {
@@ -224,7 +225,7 @@ public final class ApiClient implements AutoCloseable {
         try {
             delete("/session");
         } catch (ApiException ignored) {
-            // The session expires on its own.
+            // A failed sign-out is harmless, because the session expires automatically.
         }
         http.close();
     }

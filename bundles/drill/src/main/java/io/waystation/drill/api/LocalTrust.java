@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * TLS for tools on a node's machine, from the certificates that the node keeps in its data
- * directory. The files are read for each connection, because they change while the node runs.
+ * Configures TLS for tools that run on a node's machine. It trusts the certificates in the node's
+ * data directory. The files are read for each connection, because they change while the node runs.
  * Thread-safe.
  */
 public record LocalTrust(List<Path> dataDirectories) {
@@ -26,8 +26,8 @@ public record LocalTrust(List<Path> dataDirectories) {
     }
 
     /**
-     * Returns the client TLS options for name servers and brokers. They use TLS while any node has
-     * it enabled.
+     * Returns the TLS options for connections to name servers and brokers. Connections use TLS as
+     * long as any node has it enabled.
      */
     public TlsOptions clientTls() {
         return TlsOptions.dynamic(

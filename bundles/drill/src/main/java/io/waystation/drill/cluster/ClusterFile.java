@@ -28,7 +28,11 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-    /** The first release stored no broker port, and left no room for API and VIP ports. */
+    /**
+     * The offset of a node's broker port from its first port in a cluster that the first release
+     * created. That release did not store the broker port, and reserved no API or VIP ports before
+     * it.
+     */
     private static final int FIRST_RELEASE_BROKER_OFFSET = 4;
 
     ClusterFile {
@@ -195,7 +199,8 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
         if (plan.isVoteOnly(node.name())) {
             settings.put("node.roles", "nameserver,console");
         }
-        // Set the API port only on nodes that need it, because the first release rejects the key.
+        // Set {@code api.port} only on nodes without the console role, because the first release
+        // rejects that setting.
         if (!settings.getOrDefault("node.roles", "console").contains("console")) {
             settings.putIfAbsent("api.port", Integer.toString(node.apiPort()));
         }

@@ -110,8 +110,8 @@ record ClusterNode(
     }
 
     /**
-     * Returns the file with the node's own client credentials. The file does not exist until there
-     * are client users.
+     * Returns the file with the node's own client credentials. The file exists only once a client
+     * user has been created.
      */
     Path clientKeys() {
         return home.resolve("data").resolve("client-keys");

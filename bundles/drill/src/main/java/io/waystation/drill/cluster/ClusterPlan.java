@@ -19,10 +19,10 @@ import java.util.stream.IntStream;
 public record ClusterPlan(
         int nodes, int groups, String strategy, Map<String, String> settings, SiteLayout sites) {
 
-    /** The strategy of groups without a second replica. */
+    /** The name of the replication strategy under which each group has only one replica. */
     public static final String SINGLE = "single";
 
-    /** The setting that lists the zones, which are assigned to the nodes in turn. */
+    /** The key of the setting that lists the zones. They are assigned to the nodes round-robin. */
     public static final String ZONES = "node.zone";
 
     /** The zone whose nodes are controller voters without replicas. */

@@ -9,8 +9,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Allocates loopback ports. A free port may belong to a node that is starting or was killed, so
- * each process claims a block, by binding its first port, and cycles through it. Thread-safe.
+ * Allocates loopback ports. A port that is unbound may still be assigned to a node that is starting
+ * or was killed. To avoid such conflicts, each process claims a block of ports by binding the
+ * block's first port, and then allocates from that block in rotation. Thread-safe.
  */
 public final class FreePorts {
     /**
@@ -40,7 +41,8 @@ public final class FreePorts {
             if (nextOffset + GAP + count > BLOCK_SIZE) {
                 nextOffset = 1;
             }
-            // Clusters that earlier processes left running can fill the claimed block.
+            // After half of the attempts, try random blocks. The claimed block may be occupied by
+            // clusters that earlier processes left running.
             int first = (i < ATTEMPTS_MAX / 2 ? claimedBlock() : randomBlock()) + nextOffset + GAP;
             nextOffset += GAP + count;
             if (IntStream.range(first - GAP, first + count).allMatch(FreePorts::isFree)) {

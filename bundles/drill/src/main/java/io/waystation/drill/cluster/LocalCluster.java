@@ -139,8 +139,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Returns the control of the two sites, which is closed with this object. Call it before the
-     * nodes first start.
+     * Returns the {@link SiteControl} for the cluster's two sites. It is closed with this object.
+     * Call this method before the nodes first start.
      */
     public SiteControl sites() {
         if (sites == null) {
@@ -321,7 +321,7 @@ public final class LocalCluster implements AutoCloseable {
         killAll(file.nodes().stream().map(ClusterNode::name).toList());
     }
 
-    /** Sends SIGKILL to several nodes at once, and waits until they have ended. */
+    /** Sends SIGKILL to several nodes at once, and waits until they have exited. */
     public void killAll(List<String> names) {
         try (ClusterLock lock = new ClusterLock(directory)) {
             List<ClusterNode> nodes = names.stream().map(file::node).toList();
@@ -409,8 +409,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Runs the cluster repair, so that groups have {@code minZones} set and keep accepting writes
-     * when only one zone is left.
+     * Configures the groups to keep accepting writes when only one zone is left. It does so through
+     * the cluster repair API, which sets {@code minZones} for each group.
      */
     public void prepareForZoneLoss(Duration timeout) {
         awaiter.await(
@@ -426,7 +426,7 @@ public final class LocalCluster implements AutoCloseable {
                 });
     }
 
-    /** Returns client options that follow the TLS mode of the nodes. */
+    /** Returns client TLS options that use TLS whenever any node has it enabled. */
     public TlsOptions clientTls() {
         return new LocalTrust(
                         file.nodes().stream().map(node -> node.home().resolve("data")).toList())

@@ -97,7 +97,8 @@ public final class Namespaces implements NetworkLinks {
     }
 
     private static Process startHolder() throws IOException {
-        // The holder reads its input until EOF, so it exits however this process ends.
+        // The child process reads its standard input until EOF, so it exits with this process even
+        // if this process is killed.
         Process holder =
                 new ProcessBuilder("unshare", "--net", "sh", "-c", "echo " + READY + "; exec cat")
                         .redirectErrorStream(true)

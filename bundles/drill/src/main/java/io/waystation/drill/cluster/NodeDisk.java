@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a local node, for disk faults. The node must be stopped while its disk is
- * changed, and stopped or paused while it is copied. Every method throws {@link ClusterException}
- * if a file operation fails. Not thread-safe.
+ * The data directory of a local node, with operations that inject disk faults. The node must be
+ * stopped while its disk is changed, and stopped or paused while it is copied. Every method throws
+ * {@link ClusterException} if a file operation fails. Not thread-safe.
  */
 public final class NodeDisk {
     private static final int SEARCHED_BYTES_MAX = 16 << 20;
@@ -33,7 +33,7 @@ public final class NodeDisk {
         snapshot = home.resolve("data.snapshot");
     }
 
-    /** Saves a copy beside the data directory, replacing an earlier one. */
+    /** Saves a snapshot of the data directory next to it, replacing any earlier snapshot. */
     public void takeSnapshot() {
         try {
             delete(snapshot);
@@ -43,7 +43,10 @@ public final class NodeDisk {
         }
     }
 
-    /** Replaces the data with the snapshot of a disk, which may be this one, and consumes it. */
+    /**
+     * Replaces the data directory with the snapshot of {@code source}, which may be this disk. The
+     * snapshot is moved, so it can be used only once.
+     */
     public void replaceWithSnapshotOf(NodeDisk source) {
         try {
             delete(data);
@@ -63,7 +66,8 @@ public final class NodeDisk {
     }
 
     /**
-     * Flips one bit in each file of the broker groups that contains a text within its first 16 MiB.
+     * Searches the first 16 MiB of each broker group file for the given text, and flips one bit in
+     * every file that contains it.
      *
      * @return the damaged files
      */
@@ -106,7 +110,7 @@ public final class NodeDisk {
         }
     }
 
-    /** Lists a tree with each directory before its content. */
+    /** Lists a directory recursively. Each directory precedes its content. */
     private static List<Path> list(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return List.of();

@@ -90,7 +90,10 @@ public final class SiteControl implements AutoCloseable {
         }
     }
 
-    /** Returns the size in bytes of each quarantined tail of a site, by node and id. */
+    /**
+     * Returns the size in bytes of each truncated log tail that is in quarantine at a site, keyed
+     * by node and entry id.
+     */
     public Map<String, Long> quarantinedBytes(String site) {
         Map<String, Long> sizes = new TreeMap<>();
         for (String node : nodes(site)) {
@@ -107,7 +110,10 @@ public final class SiteControl implements AutoCloseable {
         return sizes;
     }
 
-    /** Returns whether a quarantine entry is a truncated log tail rather than a retained store. */
+    /**
+     * Returns whether a quarantine entry holds a truncated log tail, as opposed to a replica's
+     * entire former store.
+     */
     public static boolean isTail(JsonNode entry) {
         return entry.path("cause").asText("truncated").equals("truncated");
     }

@@ -50,8 +50,9 @@ final class StatusReader implements AutoCloseable {
     }
 
     /**
-     * Returns the credentials, rereading the file while there are none. A restored node creates the
-     * file at its first start, with access control already enabled.
+     * Returns the client credentials, and rereads their file until it exists. A node that was
+     * restored from a backup creates the file only at its first start, although access control is
+     * already enabled.
      */
     private Optional<Credentials> credentials() {
         if (credentials.isEmpty()) {

@@ -53,8 +53,8 @@ public final class TcpRelay implements AutoCloseable {
     }
 
     /**
-     * Creates a relay with a latency in each direction, which unlike {@link #delay} does not limit
-     * throughput.
+     * Creates a relay that adds the given latency in each direction. Unlike {@link #delay}, this
+     * latency does not limit throughput.
      */
     public TcpRelay(int target, Duration latency) throws IOException {
         this.latency = latency;

@@ -16,10 +16,13 @@ import io.waystation.spi.log.MessageLog;
 import java.util.function.LongSupplier;
 
 /**
- * Detects that the leader lacks frames that this member has applied: an unclean election discarded
- * them before this Raft group began, or the leader was elected from older disks. Raft assumes that
- * applied entries never conflict: SOFAJRaft would acknowledge the leader's without storing them.
- * The member's frames are quarantined and it is rebuilt instead. Thread-safe.
+ * Detects that the leader lacks frames that this member has applied. This happens if an unclean
+ * election discarded them before this Raft group began, or if the leader was elected by members
+ * with outdated disks.
+ *
+ * <p>Raft assumes that applied entries never conflict, so SOFAJRaft would acknowledge the leader's
+ * entries without storing them. This guard instead has the member's conflicting frames quarantined
+ * and the member rebuilt. Thread-safe.
  */
 final class InheritedLogGuard implements LogOwner {
     private static final long NO_CONFLICT = -1;
@@ -64,12 +67,14 @@ final class InheritedLogGuard implements LogOwner {
                 return false;
             }
             if (new Term(request.getTerm()).hasSkippedSince(own.term())) {
-                // The election did not wait for this log, so its tail may have been acknowledged.
+                // The leader was elected without waiting for this member. The conflicting frames
+                // may have been acknowledged, so let the listener preserve them.
                 listener.beforeTruncate(conflict - 1);
             }
             return true;
         } catch (WaystationException e) {
-            // A full quarantine logs its own error, and the leader retries the request.
+            // RETRY means that the quarantine is full, which has already been logged. The leader
+            // will resend the request.
             if (e.category() != Category.RETRY) {
                 listener.failed(e);
             }
@@ -93,12 +98,14 @@ final class InheritedLogGuard implements LogOwner {
         LogBounds bounds = log.bounds();
         long first = frames.firstIndex();
         boolean overlaps = previous < bounds.lastIndex() && request.getEntriesCount() > 0;
-        // A deposed leader's entries may conflict with any log; SOFAJRaft refuses them.
+        // Ignore requests that do not overlap the local log or come from a deposed leader.
+        // SOFAJRaft rejects a deposed leader's entries itself.
         if ((!overlaps && previous != first) || request.getTerm() <= bounds.lastTerm().value()) {
             return NO_CONFLICT;
         }
         if (conflicts(previous, request.getPrevLogTerm())) {
-            // The leader backtracks to the last common frame, if the log still has one.
+            // The leader will retry at earlier indexes until the logs match. Report a conflict only
+            // if this log has no earlier frame.
             return previous == first ? first : NO_CONFLICT;
         }
         for (int i = 0; i < request.getEntriesCount() && previous + i < bounds.lastIndex(); i++) {

@@ -34,14 +34,17 @@ import java.util.stream.Collectors;
 /**
  * A SOFAJRaft node with its channel and worker threads. Thread-safe.
  *
- * <p>A follower that loses its connection to the leader suspects a failure and shortens its
- * election timeout. It still runs a pre-vote, which members that receive the leader's heartbeats
- * reject, so a single broken connection causes no election. The next change of term or vote
- * restores the normal timeout. A recently started member waits longer before it becomes a
- * candidate, but votes for others without that delay.
+ * <p>A follower that loses its connection to the leader shortens its election timeout. It still
+ * runs a pre-vote, and members that receive the leader's heartbeats reject it. A single broken
+ * connection therefore causes no election. The next change of term or vote restores the normal
+ * timeout. A recently started member waits longer before it becomes a candidate, but votes for
+ * others without that delay.
  */
 final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable {
-    /** The election timeout while the leader is suspected, to which the random delay is added. */
+    /**
+     * The shortened election timeout that applies after the connection to the leader is lost. The
+     * random delay is added to it.
+     */
     private static final int SUSPECT_TIMEOUT_MS = 100;
 
     /** The number of heartbeats per election timeout, which matches SOFAJRaft's default. */
@@ -227,8 +230,8 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
     }
 
     /**
-     * Shortens the first election timeout. A group that succeeds another strategy has no leader to
-     * wait for.
+     * Shortens the first election timeout. This is used when a group has just switched to Raft from
+     * another replication strategy, because no leader exists yet.
      */
     void electEarly() {
         setElectionTimeout(suspectTimeoutMs(), 0);

@@ -134,8 +134,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     /**
-     * Initializes the log for this member. The member number is stored last, so that a crash
-     * repeats the initialization.
+     * Initializes the log for this member. The member number is stored last, so that an
+     * initialization that a crash interrupted is repeated at the next start.
      */
     private void initializeLog(LogMetaVotes votes) {
         MessageLog log = options.log();
@@ -146,14 +146,14 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
                 AdoptedLog.lastTerm(log.meta()).filter(term -> term.compareTo(baseTerm) >= 0);
         if (isFirstEpoch && options.self().number() == 0 && adopted.isEmpty()) {
             Check.input(last == 0, "The log was not written by a member of a Raft group");
-            // Store the number now: the other members count on this one, and it may stop before its
-            // first vote.
+            // Store the member number now. The other members already count this one as a voter, and
+            // it may stop before its first vote.
             MemberNumber.save(log.meta(), baseTerm, 0);
             return;
         }
         if (last > 0) {
-            // Without an earlier strategy, existing frames are a committed copy of another member's
-            // log.
+            // If the group has used Raft from the start, any existing frames were copied from
+            // another member's log and are all committed.
             mark.initialize(isFirstEpoch ? last : options.committedIndex());
         }
         votes.setTerm(adopted.orElse(baseTerm).value());
@@ -178,7 +178,7 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     /**
      * Handles the outcome of a proposal. After a failure, no later record of the same term can
      * commit, because its position would not continue the log. The outcome of the failed record is
-     * also unknown, so this member gives up its leadership.
+     * also unknown, so this member steps down as leader.
      */
     private void onProposalComplete(long index, @Nullable WaystationException failure) {
         boolean isTermOver;
@@ -216,8 +216,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     /**
-     * Reports a new commit index and a pending leader start to the listener. The lock keeps the
-     * notifications in order.
+     * Notifies the listener of a new commit index and, if not yet reported, that this member has
+     * become the leader. The lock keeps the notifications in order.
      */
     private synchronized void notifyListener() {
         LogBounds durable = frames.durable();
@@ -348,8 +348,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     /**
-     * Saves the commit index instead of a snapshot, but only if that frame is durable locally.
-     * Otherwise it could be missing after a power failure.
+     * Saves the commit index instead of a snapshot. The index is saved only if its frame is durable
+     * locally, because the frame could otherwise be missing after a power failure.
      */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {

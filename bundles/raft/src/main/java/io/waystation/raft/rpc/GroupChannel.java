@@ -44,7 +44,7 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     /** The maximum number of in-flight calls to all members together. */
     private static final int CALLS_MAX = 4096;
 
-    /** The interval between timeout checks, which is how late a timeout can be detected. */
+    /** The interval between timeout checks, and thus the maximum delay in detecting a timeout. */
     private static final long SWEEP_MS = 50;
 
     private final Executor workers;
@@ -56,9 +56,9 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     private final TrimmedRequests trimmed = new TrimmedRequests();
 
     /**
-     * The nodes that have accepted entries or a heartbeat since they connected. A node that returns
-     * as a different member rejects both, but SOFAJRaft keeps its old match index until the next
-     * write.
+     * The nodes that have accepted entries or a heartbeat since they connected. Only their match
+     * indexes are valid. A node that rejoins as a different member rejects those requests, but
+     * SOFAJRaft keeps its old match index until the next write.
      */
     private final Set<NodeId> following = ConcurrentHashMap.newKeySet();
 

@@ -5,15 +5,16 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.waystation.spi.NodeId;
 
 /**
- * The owner of a log that is rebuilt from a copy instead of from Raft snapshots. Called on worker
- * threads.
+ * Callbacks to the component that owns a member's log. Such a member cannot catch up from Raft
+ * snapshots, and is rebuilt from a copy of another member's log instead. Called on worker threads.
  */
 public interface LogOwner {
     /** Called repeatedly while the leader no longer has the entries that this member needs. */
     void rebuildRequired(NodeId leader);
 
     /**
-     * Returns whether SOFAJRaft may process a request; otherwise it gets no response. May block.
+     * Returns whether SOFAJRaft may process a request. If not, the request is dropped without a
+     * response. May block.
      */
     boolean admits(NodeId leader, AppendEntriesRequest request);
 }

@@ -118,7 +118,8 @@ final class RequestDispatcher {
         return executor == null ? workers : executor;
     }
 
-    @SuppressWarnings("unchecked") // The processor was selected by the request's class.
+    @SuppressWarnings("unchecked") // The cast is safe, because the processor was selected by the
+    // request's class.
     private static <T> void handle(RpcProcessor<T> processor, RpcContext context, Message request) {
         processor.handleRequest(context, (T) request);
     }

@@ -26,15 +26,15 @@ import java.util.function.Supplier;
 
 /**
  * Restricts the vote of a restarted member. Its disk may be an outdated copy that lacks entries and
- * votes, so its own log does not show what a candidate must have. It votes, also for itself, only
- * if one of these conditions holds:
+ * votes, so comparing a candidate's log with its own is not sufficient. The member votes for a
+ * candidate, including itself, only if one of these conditions holds:
  *
  * <ol>
- *   <li>The candidate has everything that was committed according to the first leader that
- *       contacted this member.
+ *   <li>The candidate's log reaches the commit index reported by the first leader that contacted
+ *       this member.
  *   <li>All other voters have reported their logs, and none is longer than the candidate's.
  *   <li>The wait for the other voters has timed out. The election then {@linkplain Term#skip skips}
- *       terms, so that it prevails over any term that only the missing voters have seen.
+ *       terms, so that its term exceeds any term that only the missing voters have seen.
  * </ol>
  *
  * <p>Members without a leader report their logs in their pre-vote requests, so no other message is
@@ -91,7 +91,8 @@ public final class VoteGate {
     }
 
     /**
-     * Returns the voters that this member gave up waiting for and that have not connected since.
+     * Returns the voters that did not respond before the wait timed out and have not connected
+     * since.
      */
     public synchronized Set<NodeId> missing(Predicate<NodeId> isConnected) {
         missing.removeIf(isConnected);
@@ -115,7 +116,8 @@ public final class VoteGate {
     }
 
     /**
-     * Ends the wait on a leader's request, and records the commit index of the first such request.
+     * Handles a request from a leader, which ends the wait for the other voters. The commit index
+     * of the first such request is recorded as the minimum that a candidate's log must reach.
      */
     void onLeaderRequest(AppendEntriesRequest request) {
         if (required == null || isWaiting) {
@@ -135,8 +137,8 @@ public final class VoteGate {
     @Nullable RequestVoteResponse screenRequest(NodeId candidate, RequestVoteRequest request) {
         Supplier<Set<NodeId>> others = otherVoters;
         if (others == null) {
-            // SOFAJRaft would respond that the member does not exist, which the candidate would
-            // count as an empty log.
+            // This member is not running, so reject the request here. SOFAJRaft would respond that
+            // the member does not exist, and the candidate would count that as an empty log.
             return refusal(0);
         }
         return isOpen || hasRequired(request)

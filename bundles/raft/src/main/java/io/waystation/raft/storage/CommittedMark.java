@@ -25,10 +25,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Replaces snapshot storage for a log whose owner keeps the state. It persists only the known
- * commit index, so that startup need not replay the entire log. SOFAJRaft never completes or copies
- * a snapshot, because it would then stop sending earlier entries, which other members may still
- * need.
+ * Replaces SOFAJRaft's snapshot storage for a log whose owner keeps the state. It persists only the
+ * known commit index, called the mark, so that startup need not replay the entire log. SOFAJRaft is
+ * never allowed to complete or copy a snapshot. After a snapshot it would stop sending earlier
+ * entries, which other members may still need.
  */
 public final class CommittedMark implements SnapshotStorage {
     private static final Logger log = LoggerFactory.getLogger(CommittedMark.class);
@@ -48,7 +48,8 @@ public final class CommittedMark implements SnapshotStorage {
     }
 
     /**
-     * Advances the mark to the first frame of the log, because trimmed frames are always committed.
+     * Advances the saved commit index to the log's first frame if the log was trimmed beyond it.
+     * This is safe because only committed frames are trimmed.
      */
     @Override
     public boolean init(Void nothing) {

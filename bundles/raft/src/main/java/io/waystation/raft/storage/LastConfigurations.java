@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Keeps copies of the latest configuration frames in the log's metadata. Startup needs them, but
- * does not scan the log, which may also have been trimmed. Not thread-safe.
+ * Keeps copies of the latest configuration frames in the log's metadata. Startup reads the group's
+ * membership from these copies, because it does not scan the log and the original frames may have
+ * been trimmed. Not thread-safe.
  */
 final class LastConfigurations {
     private static final String NAME = "raft-configurations";

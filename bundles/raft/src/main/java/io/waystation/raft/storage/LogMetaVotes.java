@@ -47,8 +47,9 @@ public final class LogMetaVotes implements RaftMetaStorage {
     }
 
     /**
-     * Returns whether this member has seen an election. A founder of a restored or seeded group
-     * starts with the term of its adopted log, which does not count.
+     * Returns whether this member has seen an election. A founding member of a restored or seeded
+     * group starts with the last term of the log that it was given. That initial term does not
+     * count as an election.
      */
     public boolean hasVoted() {
         boolean isFounderAtFirstTerm =
@@ -99,8 +100,9 @@ public final class LogMetaVotes implements RaftMetaStorage {
     }
 
     /**
-     * Stops the member, because it must not grant a vote that a restart would lose. SOFAJRaft
-     * ignores the return value of the setters.
+     * Stops the member after its term or vote could not be stored, because it must not grant a vote
+     * that a restart would lose. Returning false would not be enough, because SOFAJRaft ignores the
+     * return value of the setters.
      */
     private void fail(RuntimeException cause) {
         NodeImpl failing = node;

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /**
- * Stores the member number and the group's base term in a log's metadata. Logs from earlier
- * releases lack this entry for a founder, which is then recognized by its stored vote.
+ * Stores the member number and the group's base term in a log's metadata. Earlier releases did not
+ * store this entry for founding members, so a log with a vote but without the entry belongs to a
+ * founding member.
  */
 public final class MemberNumber {
     private static final String NAME = "raft-member";

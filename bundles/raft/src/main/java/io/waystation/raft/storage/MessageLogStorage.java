@@ -43,8 +43,8 @@ public final class MessageLogStorage implements LogStorage {
 
     @Override
     public boolean init(LogStorageOptions options) {
-        // An empty append fsyncs the frames that a killed process left behind, which count as
-        // durable from now on.
+        // An empty append forces an fsync. A killed process may have left unsynced frames, and
+        // SOFAJRaft treats all existing frames as durable.
         append(List.of());
         configurations.truncateAfter(getLastLogIndex());
         for (LogFrame kept : configurations.all()) {
@@ -97,8 +97,8 @@ public final class MessageLogStorage implements LogStorage {
     }
 
     /**
-     * Replaces an inherited configuration frame with a no-op, because an earlier group's membership
-     * does not apply to this group.
+     * Replaces a configuration frame with a no-op if it was written before this Raft group started.
+     * An earlier group's membership does not apply to this group.
      */
     private LogFrame maskInheritedConfiguration(LogFrame frame) {
         return frame.kind() == FrameKind.CONFIGURATION && owner.isInherited(frame)

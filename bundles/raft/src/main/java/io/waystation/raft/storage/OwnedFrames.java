@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.LongConsumer;
 
 /**
- * The frames of a log that an external owner applies and trims. SOFAJRaft is unaware of the
- * trimming and would stop a leader that reads a missing entry. It therefore gets placeholder
- * entries with an impossible term, which {@link io.waystation.raft.rpc.GroupChannel} never sends to
- * another member.
+ * The frames of a log that an external owner applies and trims. SOFAJRaft is not notified of the
+ * trimming, and would stop a leader that reads a missing entry. This class therefore returns
+ * placeholder entries with an invalid term for trimmed frames. {@link
+ * io.waystation.raft.rpc.GroupChannel} never sends a placeholder to another member.
  */
 public final class OwnedFrames implements FrameOwner {
     /** The term of a placeholder for a trimmed frame. */

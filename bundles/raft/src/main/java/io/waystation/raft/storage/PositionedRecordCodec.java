@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The codec for proposals that are already batch records, to which the leader has assigned a
- * position. Empty data, or a record that does not continue the log, becomes a no-op. All members
- * decide alike, because their preceding logs are identical. A record that declares an offset gap
- * continues the log at any higher position.
+ * The codec for proposals that are already batch records with a position assigned by the leader.
+ * Empty data, or a record that does not continue the log, becomes a no-op. All members reach the
+ * same result, because their preceding logs are identical. A record that declares an offset gap may
+ * start at any higher position.
  */
 public final class PositionedRecordCodec implements RecordCodec {
 

@@ -15,8 +15,9 @@ import java.util.OptionalInt;
 
 class MemberNumberTest {
     /**
-     * Earlier releases stored no number for a founder. A joining member that is stopped halfway has
-     * no term yet, so it is not mistaken for one.
+     * Earlier releases stored no member number for a founding member. A joining member that stopped
+     * during initialization has no number either, but it has no term yet and so is not mistaken for
+     * a founding member.
      */
     @Test
     void logWithVoteButNoNumberBelongsToFounder(@TempDir Path directory) {

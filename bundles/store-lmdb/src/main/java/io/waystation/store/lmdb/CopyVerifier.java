@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Verifies a store before a snapshot of it is taken, so that no rebuild copies damage. A large
- * store takes longer than a peer waits, so the next request continues an unfinished pass.
- * Thread-safe.
+ * Verifies a store before a snapshot is taken for a peer, so that a replica is never rebuilt from
+ * damaged data. Verifying a large store can exceed the peer's request timeout, so the next request
+ * resumes an unfinished verification. Thread-safe.
  */
 final class CopyVerifier {
     /**
@@ -49,7 +49,8 @@ final class CopyVerifier {
         long startNs = clockNs.getAsLong();
         boolean isRecent = startNs - pausedNs < ATTEMPT_NS;
         if (hasFinishedLate && isRecent) {
-            // The peer may have abandoned the request that finished the pass.
+            // Reuse the result of the verification that just finished. The request that completed
+            // it may have timed out at the peer.
             return;
         }
         StoreScrub resumed = isRecent ? unfinished : null;

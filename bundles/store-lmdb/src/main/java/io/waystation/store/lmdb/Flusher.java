@@ -18,9 +18,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Writes generations to LMDB on a background thread, and then frees their memory and journal files.
- * The segment is written before the state, so that the state is never ahead of the segments. A
- * transient write failure is retried until the write succeeds.
+ * Writes each {@link Generation} to LMDB on a background thread, and then frees its memory and
+ * journal files. The segment is written before the state, so that the state is never ahead of the
+ * segments. A transient write failure is retried until the write succeeds.
  */
 final class Flusher implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Flusher.class);
@@ -44,8 +44,8 @@ final class Flusher implements Runnable {
     private volatile boolean isDiskFull;
 
     /**
-     * Set when an environment could not be reopened, so that not even the flush on close may write.
-     * Guarded by {@code flushLock}.
+     * Whether reopening an LMDB environment has failed. If so, all further writes are prevented,
+     * including the flush on close. Guarded by {@code flushLock}.
      */
     private boolean isUnusable;
 
@@ -208,8 +208,8 @@ final class Flusher implements Runnable {
         sources.segments().write(generation.part(), frames);
         StoredEnd end = sources.segments().end();
         Segment[] segments = sources.segments().all();
-        // Use the generation's trim position: with asynchronous flushing, a later frame that trims
-        // further may still be lost.
+        // Persist the trim position as of this generation, not the current one. In async mode, a
+        // later frame that trims further can still be lost in a power failure.
         long trimmed = generation.trimmedPosition();
         state.write(
                 new StateMeta(
@@ -227,7 +227,7 @@ final class Flusher implements Runnable {
         maintenance.sealLater();
     }
 
-    /** Returns the lock that, while held, keeps the flusher from writing. */
+    /** Returns the flush lock. The flusher cannot write while another thread holds it. */
     ReentrantLock flushLock() {
         return flushLock;
     }

@@ -155,8 +155,8 @@ final class Indexer {
     }
 
     /**
-     * Returns the oldest frozen generation, or null if there is none. If only the active generation
-     * exists, {@code evenIfNotFull} freezes it unless it is empty.
+     * Returns the oldest frozen generation, or null if there is none. If {@code evenIfNotFull} is
+     * true and only the active generation exists, it is frozen and returned, unless it is empty.
      */
     synchronized @Nullable Generation oldest(boolean evenIfNotFull) {
         if (generations.length == 1) {

@@ -302,7 +302,8 @@ final class LmdbGroupStore implements GroupStore {
         long appended = sources.journal().bounds().endPosition();
         long applied = sources.progress().appliedPosition();
         long trimmed = sources.progress().trimmedPosition();
-        // Data that is not yet in LMDB is in the journal, so the journal's size bounds it.
+        // Compute the amount of data that is not yet in LMDB. All of it is in the journal, so the
+        // result is capped at the journal's size below.
         long unstored = appended - stateEnvironment.meta().end().position();
         return new StoreStatus(
                 appended,

@@ -164,8 +164,9 @@ final class LmdbMessageFinder implements MessageFinder {
     }
 
     /**
-     * The cached result of a search for the earliest message. No message lies between the two
-     * positions. The time is -1 if no message followed them either.
+     * The cached result of a search for the earliest message. No message lies between {@code
+     * trimmedPosition} and {@code position}. {@code timeMs} is the store time of the first message
+     * from {@code position} on, or -1 if there was none.
      */
     private record Earliest(long trimmedPosition, long position, long timeMs) {}
 }

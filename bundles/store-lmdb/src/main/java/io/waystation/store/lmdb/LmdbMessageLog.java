@@ -123,7 +123,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
 
     @Override
     public long appliedIndex() {
-        // Segments are written before the state, so a crash or a snapshot can leave them ahead.
+        // Frames in the segments count as applied too. Segments are written before the state, so
+        // they can be ahead of it after a crash or in a snapshot.
         return Math.max(sources.progress().appliedIndex(), sources.segments().end().index());
     }
 
@@ -140,8 +141,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     }
 
     /**
-     * Only validates the index. Applied frames hold the messages, so they are kept until retention
-     * trims them.
+     * Validates the index but removes nothing. Applied frames hold the messages, so they are kept
+     * until retention trims them.
      */
     @Override
     public void truncatePrefix(long firstIndexKept) {
@@ -285,8 +286,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     void recover(StoredEnd end) {
         LogBounds journal = sources.journal().bounds();
         if (journal.lastIndex() < end.index()) {
-            // The journal is new, or a power failure lost its unsynced frames, which {@code async}
-            // mode permits.
+            // The journal ends before the data in LMDB. Either it is new, or a power failure in
+            // async mode lost its unsynced frames.
             sources.journal().reset(end.index() + 1, end.position());
             return;
         }

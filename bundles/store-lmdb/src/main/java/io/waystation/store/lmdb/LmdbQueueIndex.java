@@ -104,8 +104,8 @@ final class LmdbQueueIndex implements QueueIndex {
 
     @Override
     public long nextOffset() {
-        // Read the gap first: a reader that sees a gap then also sees all messages applied before
-        // it.
+        // Read the end of the last log gap before the queue's end. A reader that sees a gap then
+        // also sees all messages that were applied before it.
         long gapEnd = sources.gaps().end();
         return Math.max(gapEnd, end());
     }
@@ -151,8 +151,8 @@ final class LmdbQueueIndex implements QueueIndex {
         try {
             found = offsetFrom(trimmed, next);
         } catch (StoreDamagedException recorded) {
-            // Fall back to a lower bound, which skips no message and keeps the rest of the queue
-            // readable.
+            // The index is damaged, so use a lower bound of the minimum offset. This skips no
+            // message and keeps the rest of the queue readable.
             found = cached == null ? 0 : cached.offset;
         }
         cachedMin = new CachedMinOffset(trimmed, found, next);

@@ -17,8 +17,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Reads the log by position on behalf of one caller. The reader pins the tail block or segment view
- * that it reads from until it moves elsewhere or is closed, and the buffers that it returns are
- * valid only that long. Not thread-safe.
+ * that it is reading. Returned buffers are valid only until the reader moves to another block or
+ * view, or is closed. Not thread-safe.
  */
 final class LogReader implements AutoCloseable {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -181,8 +181,8 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Returns the position at which to continue from a position that is in a gap or before the
-     * start of the log, or -1 if there is none.
+     * Returns the next readable position after one that lies in a gap or before the start of the
+     * log. Returns -1 if there is none.
      */
     private long nextPositionAfter(long position) {
         Segment segment = sources.segments().at(position);
@@ -347,7 +347,7 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Returns the segment of the current view, which was searched last, or null if there is none.
+     * Returns the segment that this reader accessed last, or null if it has no open segment view.
      */
     @Nullable Segment viewedSegment() {
         SegmentView current = view;

@@ -15,16 +15,17 @@ import java.util.Deque;
 import java.util.function.Predicate;
 
 /**
- * Verifies the state and then each segment, oldest first. After damage it continues with the next
- * file, so that all invalid pages are isolated, and fails at the end. Not thread-safe.
+ * Verifies the state and then each segment, oldest first. If a file is damaged, the pass continues
+ * with the next one so that all invalid pages are found, and throws only at the end. Not
+ * thread-safe.
  */
 final class ScrubPass implements StoreScrub {
     private final Deque<StoreScrub> parts = new ArrayDeque<>();
     private final StoreHealth health;
 
     /**
-     * The damage recorded before this pass, which a clean pass clears. Null if there was none or
-     * the pass is partial.
+     * The damage that was recorded before this pass started. The record is cleared if the pass
+     * finds no damage. Null if none was recorded or the pass skips some segments.
      */
     private @Nullable StoreDamage knownAtStart;
 

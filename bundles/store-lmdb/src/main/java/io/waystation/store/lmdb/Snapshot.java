@@ -17,7 +17,8 @@ import java.nio.file.Path;
 /**
  * Copies a store while it is being written. Sealed segments are hard-linked, and LMDB makes a
  * point-in-time copy of the state and of each unsealed segment. The state is copied first, so the
- * segments may be ahead of it, as after a crash, and contain the frames that remain to be applied.
+ * segments may be ahead of it, as they can be after a crash. The additional frames are applied when
+ * the copy is opened.
  */
 final class Snapshot {
     private static final String NEW_SUFFIX = ".new";

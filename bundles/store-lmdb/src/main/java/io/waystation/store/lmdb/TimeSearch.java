@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds records by store time, which never decreases along the log. A search selects a segment,
- * then a time mark in that segment, and then scans the records after the mark.
+ * looks up a position in that segment's sparse time index, and scans the records from there.
  */
 final class TimeSearch {
     private final LogSources sources;

@@ -76,9 +76,9 @@ final class WriteThrottle {
     }
 
     /**
-     * Returns the factor by which appends are made slower than the flush rate. The fill level
-     * settles where the factor is 1, or at a higher level that is still below full if the flush
-     * rate is overestimated.
+     * Returns the factor by which appends are made slower than the flush rate. Under sustained
+     * load, the backlog stabilizes at the level at which the factor is 1. If the flush rate is
+     * overestimated, it stabilizes at a higher level, but still below the capacity.
      */
     static double slowdown(double excess) {
         return excess < EXCESS_AT_MAX_SLOWDOWN ? excess / (1 - excess) : SLOWDOWN_MAX;

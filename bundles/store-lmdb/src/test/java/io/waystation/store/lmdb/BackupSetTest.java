@@ -130,7 +130,8 @@ final class BackupSetTest {
                 Files.readString(manifest));
         write("g1", true);
         write("g2", false);
-        // The second release restores version 1, and must refuse a backup with a log tail.
+        // A backup with a log tail has format version 2. The second release restores only version
+        // 1, so it rejects such a backup instead of dropping the tail.
         assertEquals("waystation-backup 1", firstLine("g1/manifest"));
         assertEquals("waystation-backup 2", firstLine("g2/manifest"));
     }

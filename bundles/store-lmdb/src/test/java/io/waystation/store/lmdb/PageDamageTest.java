@@ -156,7 +156,8 @@ final class PageDamageTest {
             StoreFeeder feed = new StoreFeeder(store);
             feed.message(MessageEntry.queue(2, 0), "later");
             feed.commit();
-            // A failing disk does not change the modification time.
+            // Restore the modification time after damaging the file, because real disk corruption
+            // would not change it.
             FileTime written = Files.getLastModifiedTime(sealed);
             zero(sealed, middleLeaf(sealed));
             Files.setLastModifiedTime(sealed, written);
@@ -305,8 +306,8 @@ final class PageDamageTest {
     }
 
     /**
-     * Opens a store and exhausts the budget of pages that are checked after every start, as the
-     * files of a large store would.
+     * Opens a store and uses up its budget for page checks at startup, as the files of a large
+     * store would.
      */
     private static LmdbGroupStore openAsLargeStore(Path storeDirectory) {
         LmdbGroupStore store = open(storeDirectory);
@@ -365,7 +366,7 @@ final class PageDamageTest {
         }
     }
 
-    /** Finds the leaf in the middle of the newest commit's tree. */
+    /** Returns the middle leaf page of the B-tree in the file's latest commit. */
     private static int middleLeaf(Path file) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
         int meta = all.getLong(144) > all.getLong(PAGE_BYTES + 144) ? 0 : PAGE_BYTES;

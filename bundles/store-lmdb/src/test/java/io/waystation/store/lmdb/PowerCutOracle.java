@@ -96,7 +96,10 @@ final class PowerCutOracle {
         resetPosition = NONE;
     }
 
-    /** Returns whether a log with this end position shows that a pending reset has taken effect. */
+    /**
+     * Returns whether the given end position is the target of a pending reset, which means that the
+     * reset has taken effect.
+     */
     boolean isResetTo(long endPosition) {
         return resetPosition == endPosition;
     }

@@ -17,10 +17,10 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Generates the frames that a run writes, and thereby the expected content of its store. Each frame
- * is determined by the seed, the preceding frames, and the number of times that the log was opened
- * or truncated, so a run only has to record its progress. A frame that replaces a lost frame
- * differs from it. Not thread-safe.
+ * Generates the frames that a test run writes, and thereby the expected content of its store. Each
+ * frame is determined by the seed, the preceding frames, and the number of times that the log was
+ * opened or truncated. A run therefore only has to record its progress. A frame that replaces a
+ * lost frame has different content. Not thread-safe.
  */
 final class PowerCutScript {
     static final int QUEUES = 5;

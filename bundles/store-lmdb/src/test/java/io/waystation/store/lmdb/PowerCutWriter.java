@@ -132,8 +132,8 @@ final class PowerCutWriter {
     }
 
     private void append(int count) {
-        // The oracle generates the frames. Other processes generate the same frames by replaying
-        // this event.
+        // Recording this event makes the oracle generate the frames. Other processes generate the
+        // same frames by replaying the event.
         recordEvent("append " + count);
         long last = oracle.script().lastIndex();
         List<LogFrame> frames = oracle.script().last(count).stream().map(Entry::frame).toList();

@@ -84,8 +84,8 @@ final class ScrubTest {
                 }
             }
             assertTrue(attempts > 1);
-            // A retry must succeed at once, because the peer may have abandoned the request that
-            // finished the pass.
+            // A retry must succeed at once, because the request that completed the verification may
+            // have timed out at the peer.
             verifier.verify();
         }
     }

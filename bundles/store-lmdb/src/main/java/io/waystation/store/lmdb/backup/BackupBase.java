@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * Immutable.
  */
 public final class BackupBase {
-    /** The base of a full backup. */
+    /** The empty base, which shares no files and is used for a full backup. */
     public static final BackupBase NONE = new BackupBase(Path.of(""), Map.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupBase.class);
@@ -34,7 +34,10 @@ public final class BackupBase {
         this.files = files;
     }
 
-    /** Reads the manifest; fails with {@code ERROR} unless it describes the same replica. */
+    /**
+     * Reads the manifest of the base backup in a directory. Fails with {@code ERROR} unless that
+     * backup is from the same group and node as {@code next}.
+     */
     public static BackupBase read(Path directory, BackupOrigin next) {
         Manifest manifest = ManifestFile.read(directory);
         BackupOrigin origin = manifest.origin();
@@ -51,14 +54,18 @@ public final class BackupBase {
                         .collect(Collectors.toMap(BackupFile::path, file -> file)));
     }
 
-    /** Returns whether the base has an unchanged copy of a file of the store, to be linked. */
+    /**
+     * Returns whether the base backup has an unchanged copy of a store file, which can be
+     * hard-linked instead of copied.
+     */
     public boolean shares(Path store, Path file) {
         return unchanged(store.relativize(file).toString(), file) != null;
     }
 
     /**
-     * Links the base's copy of a file to the target if the file is unchanged, and returns its
-     * checksum. A sealed segment never changes, and a rebuilt one has a new modification time.
+     * Hard-links the base backup's copy of a file to the target and returns its checksum. Returns
+     * empty if the file has changed or cannot be linked. A change is detectable because a sealed
+     * segment is never modified and a rebuilt one has a new modification time.
      */
     Optional<String> link(String path, Path source, Path target) {
         BackupFile known = unchanged(path, source);

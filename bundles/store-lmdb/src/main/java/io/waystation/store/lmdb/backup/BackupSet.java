@@ -29,7 +29,10 @@ public final class BackupSet {
     /** The manifest's file name. The dot keeps it from clashing with a group's directory. */
     static final String FILE_NAME = "backup.manifest";
 
-    /** An empty file in each group of a set, so that the loss of the set's manifest is noticed. */
+    /**
+     * The name of an empty marker file in each group's directory. It shows that the group belongs
+     * to a set, so that a missing set manifest is detected.
+     */
     static final String MEMBER_MARK = "part-of-set";
 
     private static final int VERSION = 1;
@@ -81,7 +84,8 @@ public final class BackupSet {
         List<String> lines = new ArrayList<>(List.of(HEAD + " " + VERSION));
         groups.forEach(group -> lines.add(GROUP + " " + group.value()));
         try {
-            // Nodes that run as different users can share the parent.
+            // Create the parent with default permissions, because nodes that run as different users
+            // may share it.
             Files.createDirectories(Directories.parent(directory));
             OwnerOnly.createDirectories(directory);
         } catch (IOException e) {
@@ -136,7 +140,10 @@ public final class BackupSet {
         return groups;
     }
 
-    /** Checks that the users and settings are present and are those of this backup. */
+    /**
+     * Checks that the backup's file of users and settings exists and matches its checksum in this
+     * manifest.
+     */
     public void checkSettings() {
         checkFile(BackupSettings.IN_BACKUP, ". To restore only the groups, use --no-settings");
     }

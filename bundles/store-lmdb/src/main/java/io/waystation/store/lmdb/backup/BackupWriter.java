@@ -66,7 +66,8 @@ public final class BackupWriter {
     /**
      * Verifies the files that a backup will copy.
      *
-     * @throws StoreDamagedException if one is damaged; the message names the alternatives
+     * @throws StoreDamagedException if a file is damaged; the message explains how else to obtain a
+     *     backup
      */
     public static void verify(StoreScrub pass, BackupProgress progress) {
         try {
@@ -88,7 +89,8 @@ public final class BackupWriter {
      * Copies the snapshot and writes the manifest. The backup is durable on return. After a
      * failure, the directory is empty.
      *
-     * @param log the log of the snapshot's store, which is read if the origin is not confirmed
+     * @param log the log of the snapshot's store. Its unapplied frames are added to the backup
+     *     unless {@link BackupOrigin#isConfirmed} is true
      * @throws WaystationException ({@code ERROR}) if the backup cannot be written
      */
     public BackupSummary write(BackupOrigin origin, MessageLog log) {

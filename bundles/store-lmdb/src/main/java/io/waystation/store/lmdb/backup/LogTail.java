@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The frames that follow a backup's snapshot, as a {@link RestoreLog}. A replica without a master
- * cannot tell which of its unapplied frames were acknowledged, so its backup includes them all.
+ * The frames that follow a backup's snapshot, stored as a {@link RestoreLog}. A replica without a
+ * master cannot determine which of its unapplied frames were acknowledged, so its backup includes
+ * them all.
  */
 final class LogTail {
     private LogTail() {}
 
-    /** Adds to a snapshot the log's frames that follow the snapshot's last frame. */
+    /** Copies the log frames that are newer than a snapshot into the snapshot's directory. */
     static void write(Path snapshot, MessageLog log) throws IOException {
         long first = new SnapshotReader(snapshot).end().index() + 1;
         long last = log.bounds().lastIndex();
@@ -38,7 +39,8 @@ final class LogTail {
                         out.accept(frame);
                     }
                 });
-        // A new master may have replaced frames meanwhile. Equal terms imply equal prefixes.
+        // Check that no new master replaced frames during the copy. Checking the last frame of each
+        // term suffices: if its term is unchanged, so are all frames before it.
         lastOfTerm.forEach(
                 (term, index) -> {
                     if (!read(log, index).term().equals(term)) {

@@ -27,8 +27,8 @@ record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     private static final String HEAD = "waystation-backup 1";
 
     /**
-     * The format version of an unconfirmed backup. Earlier releases must refuse it, because they
-     * would drop its log tail.
+     * The format version of a backup that may include a tail of unapplied log frames. Earlier
+     * releases must reject this version, because they would drop that tail.
      */
     private static final int VERSION = 2;
 

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The state to which a group is restored: a snapshot, frames to replay on it, and a final frame in
- * a term above all earlier ones. The result depends only on the backups and the arguments, so
- * replicas that are restored separately are identical. Immutable.
+ * The state to which a group is restored. It consists of a snapshot, the frames to replay on it,
+ * and a final frame whose term is higher than all earlier ones. The result depends only on the
+ * backups and the arguments, so replicas that are restored separately are identical. Immutable.
  */
 public final class RestorePoint {
     private final Backup backup;
@@ -168,8 +168,9 @@ public final class RestorePoint {
      * Writes the store, as {@link Backup#restoreTo} does. The broker replays the remaining frames
      * when it opens the store.
      *
-     * @param offsetGap the distance between the end of the backup and new positions and offsets; 0
-     *     reuses the old ones
+     * @param offsetGap the gap to leave between the backup's end and the positions and offsets of
+     *     new messages. With 0, new messages reuse positions and offsets that were assigned after
+     *     the restore point
      */
     public void restoreTo(Path store, boolean replaces, long offsetGap) {
         Backup.install(

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The key ranges of an immutable file in which a cursor may move safely. Thread-safe. */
+/**
+ * The key ranges of an immutable LMDB file whose pages have been checked, so that a cursor can
+ * safely move within them. Thread-safe.
+ */
 final class CheckedKeys {
     /**
      * The maximum number of ranges. When it is reached, all ranges are discarded and are checked
@@ -27,7 +30,10 @@ final class CheckedKeys {
                 && (range.getValue() == null || Arrays.compareUnsigned(key, range.getValue()) < 0);
     }
 
-    /** Adds {@code [low, high)}, and joins it to a range that ends at its start. */
+    /**
+     * Adds the range {@code [low, high)}. If an existing range ends at {@code low}, the two are
+     * merged.
+     */
     synchronized void add(byte @Nullable [] low, byte @Nullable [] high) {
         if (ranges.size() >= RANGES_MAX) {
             ranges.clear();

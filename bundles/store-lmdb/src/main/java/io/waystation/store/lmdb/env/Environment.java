@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An LMDB environment with one unnamed database, opened with LMDB's default, durable flags. It is
- * reference-counted, and is unmapped only after its owner has {@linkplain #retire retired} it and
- * its last view is closed, so never during a read. Thread-safe; only one write transaction runs at
- * a time.
+ * reference-counted: it is unmapped only after its owner has {@linkplain #retire retired} it and
+ * its last view is closed. It is therefore never unmapped during a read. Thread-safe; only one
+ * write transaction runs at a time.
  */
 public final class Environment {
     /** The name of the data file in an environment's directory. */
@@ -104,8 +104,8 @@ public final class Environment {
     private static Environment open(PageGuard guard, long mapBytes, EnvFlags... flags) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // The binding loads its native library through the context class loader on first use, and
-        // in OSGi only its own bundle's loader can find the library.
+        // LMDB's Java binding loads its native library through the context class loader on first
+        // use. In OSGi, only the class loader of the binding's own bundle can find that library.
         thread.setContextClassLoader(Env.class.getClassLoader());
         try {
             Env<ByteBuffer> env =

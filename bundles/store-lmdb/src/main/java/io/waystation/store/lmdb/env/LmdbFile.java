@@ -38,7 +38,10 @@ final class LmdbFile implements AutoCloseable {
      */
     private final RandomAccessFile file;
 
-    /** A B-tree; {@code pages} counts its branch and leaf pages. */
+    /**
+     * The descriptor of a B-tree in the file. {@code pages} is the number of its branch and leaf
+     * pages.
+     */
     record Tree(long root, int depth, long pages) {
         private static Tree at(ByteBuffer meta, int at) {
             return new Tree(
@@ -48,7 +51,10 @@ final class LmdbFile implements AutoCloseable {
         }
     }
 
-    /** The newest commit; {@code free} is the tree of reusable pages. */
+    /**
+     * The content of the meta page of the latest commit. {@code free} is the B-tree that lists the
+     * reusable pages.
+     */
     record Meta(int pageBytes, Tree free, Tree main, long lastPage) {}
 
     private LmdbFile(RandomAccessFile file) {
@@ -84,7 +90,7 @@ final class LmdbFile implements AutoCloseable {
         return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     }
 
-    /** Returns the newest commit, or null if the meta pages are damaged. */
+    /** Returns the meta page of the latest commit, or null if the meta pages are damaged. */
     @Nullable Meta meta() throws IOException {
         int pageBytes = length() < META_LENGTH ? 0 : read(0, META_LENGTH).getInt(FREE_TREE_AT);
         if (pageBytes < PAGE_BYTES_MIN
@@ -92,7 +98,8 @@ final class LmdbFile implements AutoCloseable {
                 || length() < pageBytes + META_LENGTH) {
             return null;
         }
-        // A concurrent commit can tear one read, but not two in the same way.
+        // A concurrent commit can cause a torn read, so repeat the read until two consecutive
+        // results are equal.
         ByteBuffer both = read(0, pageBytes + META_LENGTH);
         for (ByteBuffer before = null; !both.equals(before); ) {
             before = both;

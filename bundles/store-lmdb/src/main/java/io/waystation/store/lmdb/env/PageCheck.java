@@ -84,8 +84,9 @@ final class PageCheck {
     }
 
     /**
-     * Checks only the pages that one cursor move from or to a key can visit: the paths to its leaf
-     * and to both neighbors. If they are intact, adds the leaf's key range and returns true.
+     * Checks only the pages that a single cursor move from or to a key can visit. These are the
+     * pages on the paths from the root to the key's leaf and to the two adjacent leaves. If they
+     * are intact, adds the leaf's key range to {@code checked} and returns true.
      */
     boolean runAround(byte[] key, CheckedKeys checked) throws IOException {
         Leaf leaf = descend(key, false);
@@ -98,7 +99,10 @@ final class PageCheck {
         return true;
     }
 
-    /** Finds the leaf for a key, or for the keys just below it; null if a page is invalid. */
+    /**
+     * Returns the leaf that covers a key or, if {@code isBelow} is true, the keys just below it.
+     * Returns null if a page on the path is invalid.
+     */
     private @Nullable Leaf descend(byte[] key, boolean isBelow) throws IOException {
         Leaf range = new Leaf();
         long number = meta.main().root();
@@ -168,7 +172,8 @@ final class PageCheck {
             return null;
         }
         TreePage page = new TreePage(read(number, meta.pageBytes()), height == 1);
-        // The keys of the free tree are native integers, and its branches may have one child.
+        // LMDB's free-page tree has native integers as keys, and its branch pages may have only one
+        // child.
         boolean isIntact =
                 page.isWellFormed(number)
                         && (isFreeTree

@@ -14,7 +14,7 @@ import java.util.List;
  */
 record PageDamage(String problem, List<KeyGap> gaps, boolean isTruncated) {
 
-    /** Returns the damage of a file that is entirely unreadable. */
+    /** Returns an instance that marks the entire file as unreadable. */
     static PageDamage total(String problem) {
         return new PageDamage(problem, List.of(new KeyGap(null, null)), false);
     }
@@ -32,7 +32,10 @@ record PageDamage(String problem, List<KeyGap> gaps, boolean isTruncated) {
         return gaps.stream().anyMatch(gap -> gap.blocks(move, bytes));
     }
 
-    /** The keys between two intact leaves, exclusive; null is the start or the end of the tree. */
+    /**
+     * A range of unreadable keys between two intact leaves. Both bounds are exclusive, and null
+     * means unbounded.
+     */
     static final class KeyGap {
         private final byte @Nullable [] before;
         private final byte @Nullable [] after;

@@ -98,7 +98,8 @@ public final class PageGuard {
         try (LmdbFile file = LmdbFile.open(path)) {
             Meta meta = meta(file);
             if (!new PageCheck(file, meta, freesValues).runAround(bytes, checked)) {
-                // Only a complete traversal finds all damaged key ranges.
+                // Check the entire file, because only a complete traversal finds all damaged key
+                // ranges.
                 checkAll(file, meta);
             }
         } catch (IOException e) {
@@ -109,8 +110,9 @@ public final class PageGuard {
     }
 
     /**
-     * Checks the meta pages and, if the store's health requires it, the trees. Read-only files are
-     * opened on the threads that serve clients, so a large one is checked lazily as it is read.
+     * Checks the meta pages and, if {@link StoreHealth} requires it, the B-trees. A large read-only
+     * file is checked lazily as it is read, because such files are opened on the threads that serve
+     * clients.
      */
     void checkBeforeOpen(boolean isReadOnly) {
         PageDamage known = damage;
@@ -161,7 +163,10 @@ public final class PageGuard {
                 : damaged("it cannot be read (" + e + ")");
     }
 
-    /** Starts a pass over the trees. The caller holds a read transaction during each step. */
+    /**
+     * Starts an incremental check of the file's B-trees. The caller must hold a read transaction
+     * during each step.
+     */
     public StoreScrub scrub() {
         return new Pass();
     }
@@ -186,7 +191,8 @@ public final class PageGuard {
                 PageCheck check = new PageCheck(file, meta, freesValues);
                 check.limit(nextKey, ValueScrub.STEP_BYTES);
                 if (check.run(path) != null) {
-                    // Only a complete traversal finds all damaged key ranges.
+                    // Check the entire file, because only a complete traversal finds all damaged
+                    // key ranges.
                     checkAll(file, meta);
                     requireIntact();
                 }

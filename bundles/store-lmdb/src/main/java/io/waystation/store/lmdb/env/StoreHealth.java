@@ -21,8 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Records the damage that any operation finds in one store, and decides which files are checked
  * before LMDB uses them. Thread-safe.
  *
- * <p>Two files in the store's directory outlive the process: {@code damaged} holds the first
- * finding as text, and {@code in-use} exists while the store is open. Earlier releases ignore both.
+ * <p>Two marker files in the store's directory persist across restarts: {@code damaged} describes
+ * the first damage found, and {@code in-use} exists while the store is open. Earlier releases
+ * ignore both.
  */
 public final class StoreHealth {
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
@@ -30,8 +31,8 @@ public final class StoreHealth {
     private static final String IN_USE = "in-use";
 
     /**
-     * The total number of tree pages that are checked when files are opened, even after a clean
-     * shutdown. It limits the latency of the first reads.
+     * The budget of B-tree pages that are checked as files are opened, even after a clean shutdown.
+     * The limit keeps these checks from delaying the first reads for long.
      */
     private static final long ROUTINE_PAGES_MAX = 4096;
 
@@ -87,8 +88,9 @@ public final class StoreHealth {
     }
 
     /**
-     * Deducts a file's tree pages from the budget for routine checks, if they fit, and returns
-     * whether the file is to be checked in full.
+     * Returns whether a file with the given number of B-tree pages should be checked in full when
+     * it is opened. If so, its pages are deducted from the remaining budget. Files of a snapshot or
+     * backup are always checked.
      */
     public boolean takeRoutinePages(long pages) {
         return directory == null

@@ -35,8 +35,9 @@ final class TreePage {
     }
 
     /**
-     * Returns whether a header starts an overflow run with the given page number and a length
-     * within the given limits.
+     * Returns whether a page header is the start of a sequence of overflow pages, in which LMDB
+     * stores a large value. The header must have the given page number and a page count within the
+     * given limits.
      */
     static boolean isOverflow(ByteBuffer header, long number, long pagesMin, long pagesMax) {
         long pages = Integer.toUnsignedLong(header.getInt(LOWER_AT));
@@ -47,7 +48,8 @@ final class TreePage {
     }
 
     /**
-     * Checks the header, and that the nodes exactly fill the end of the page, as LMDB keeps them.
+     * Returns whether the page header is valid and the nodes fill the end of the page without gaps,
+     * as they do in every page that LMDB writes.
      */
     boolean isWellFormed(long number) {
         int lower = unsigned(LOWER_AT);

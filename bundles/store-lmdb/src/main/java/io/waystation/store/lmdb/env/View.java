@@ -88,7 +88,8 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
     }
 
     private boolean seek(SeekOp operation) {
-        // MDB_LAST needs no check: it only follows a search past the last key, which was checked.
+        // MDB_LAST needs no page check. It is used only after a search beyond the last key, and
+        // that search has checked the same pages.
         if (guard.checksMoves() && operation != SeekOp.MDB_LAST) {
             guard.checkMove(operation == SeekOp.MDB_NEXT ? Move.NEXT : Move.PREVIOUS, cursor.key());
         }

@@ -172,8 +172,8 @@ final class Appender {
     }
 
     /**
-     * Returns the exclusive end of the range of frames, starting at {@code from}, that fit into the
-     * last file in one write.
+     * Determines how many frames, starting at {@code from}, fit into the last file in one write.
+     * Returns the list index after the last of them.
      */
     private int endOfFittingFrames(List<LogFrame> frames, int from) {
         long at = nextOffset();

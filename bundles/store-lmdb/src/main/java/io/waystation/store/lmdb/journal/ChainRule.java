@@ -19,9 +19,9 @@ class ChainRule {
     }
 
     /**
-     * Returns whether an intact frame is the successor of the log's end. A frame after the start
-     * record's kept index must belong to the current incarnation; an earlier frame may belong to an
-     * earlier one.
+     * Returns whether an intact frame directly follows the end of the log. A frame after {@link
+     * StartRecord#keptIndex} must have been written by the current incarnation. Frames up to that
+     * index may come from earlier incarnations.
      */
     boolean continues(FrameHeader frame, LogEnd tail, StartRecord start) {
         boolean isValidIncarnation =

@@ -31,8 +31,8 @@ final class ChannelFile implements JournalFile {
     private volatile boolean closed;
 
     /**
-     * The channel whose position is cached in {@code position}, which saves a system call per
-     * write.
+     * The channel whose file position is cached in {@code position}. Caching the position saves a
+     * system call per write.
      */
     private @Nullable FileChannel positioned;
 
@@ -59,8 +59,8 @@ final class ChannelFile implements JournalFile {
         while (remaining(sources, count) > 0) {
             uninterrupted(
                     open -> {
-                        // Derive the offset from the buffers, which reflect what an interrupted
-                        // call has written.
+                        // Compute the file offset from the bytes left in the buffers, because an
+                        // interrupted call may have written some of them.
                         long from = end - remaining(sources, count);
                         if (open != positioned || from != position) {
                             open.position(from);
@@ -149,8 +149,8 @@ final class ChannelFile implements JournalFile {
                 try {
                     return call.on(open);
                 } catch (ClosedChannelException e) {
-                    // If this thread's interrupt closed the channel, clear the flag until the call
-                    // is done.
+                    // An interrupt of this thread may have closed the channel. Clear the interrupt
+                    // flag so that the retry can succeed; it is restored before returning.
                     interrupted |= Thread.interrupted();
                     reopen(open, e);
                 }

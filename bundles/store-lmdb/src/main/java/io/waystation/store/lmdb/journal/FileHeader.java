@@ -78,8 +78,8 @@ record FileHeader(
     }
 
     /**
-     * Rejects an intact header of a newer release. Every version keeps magic, version and checksum
-     * at the same offsets.
+     * Throws if a header is intact but was written in a newer format. All format versions keep the
+     * magic number, the version and the checksum at the same offsets.
      */
     static void rejectNewer(ByteBuffer block, Path file) {
         if (isIntact(block, HEADER_MAGIC)) {

@@ -20,7 +20,10 @@ final class FrameWriter {
      */
     static final int FRAMES_MAX = 256;
 
-    /** The space before each header buffer for the padding of the previous frame. */
+    /**
+     * The number of bytes reserved before each frame header, which hold the alignment padding of
+     * the previous frame.
+     */
     private static final int PADDING = 8;
 
     private final CRC32C crc = new CRC32C();

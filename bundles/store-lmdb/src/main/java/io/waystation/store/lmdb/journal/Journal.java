@@ -131,16 +131,16 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns the upper limit of {@link #bytesInUse}. Appends may be refused up to one file below
-     * it.
+     * Returns the upper limit of {@link #bytesInUse}. Appends may already be rejected when less
+     * than one file's size remains.
      */
     public long bytesMax() {
         return settings.totalBytesMax();
     }
 
     /**
-     * Returns the value of {@link #bytesInUse} up to which no append is refused for lack of
-     * capacity: the limit less one file.
+     * Returns the usage up to which appends are never rejected for lack of capacity. It is {@link
+     * #bytesMax} minus the size of one file.
      */
     public long bytesGuaranteed() {
         return settings.totalBytesMax() - settings.fileBytes();
@@ -241,8 +241,9 @@ public final class Journal implements AutoCloseable {
         }
         writeLock.lock();
         try {
-            // Align again, because recovery looks only at block boundaries for the first frame that
-            // records this fsync.
+            // Start the next frame at a block boundary again. It will be the first frame whose
+            // header records this fsync, and recovery searches for such frames only at block
+            // boundaries.
             appender.startAtBlock();
             live.markForced(target);
         } finally {
@@ -372,8 +373,8 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Returns the index of the frame whose record contains a position, or -1 if the position is
-     * outside the journal. For a position in a gap, the result is a frame that does not contain it,
-     * or -1. Does not block.
+     * outside the journal. If the position lies in a gap between records, the result is either -1
+     * or a frame that does not contain it. Does not block.
      */
     public long indexOf(long position) {
         return reader.indexOf(position);

@@ -68,8 +68,8 @@ final class Recovery {
     }
 
     /**
-     * Returns whether a file continues the log. A file that was still empty when the current
-     * incarnation started may belong to an earlier incarnation.
+     * Returns whether a file continues the log. Its header may come from an earlier incarnation if
+     * the file was still empty when the current incarnation started.
      */
     private boolean continues(FileHeader next) {
         boolean isValidIncarnation =
@@ -97,9 +97,9 @@ final class Recovery {
 
     /**
      * Finds the next frame. It starts where the previous frame ends, or at the next block boundary
-     * if an fsync or a new incarnation came between them. An earlier incarnation may have left a
-     * stale frame, so the log continues with the latest incarnation among these two offsets and the
-     * start of the next file.
+     * if an fsync or a new incarnation came between them, or in the next file. Any of these places
+     * may hold stale data from an earlier incarnation, so the candidate with the latest incarnation
+     * is chosen.
      */
     private boolean find(LiveFile file, @Nullable FileHeader next) throws IOException {
         long adjacent = tail.offset;
@@ -188,8 +188,8 @@ final class Recovery {
     }
 
     /**
-     * Fails if the trailer refers to a next file that is missing. That file was durable before the
-     * trailer was written.
+     * Fails if the last file's trailer refers to a following file that is missing. A crash cannot
+     * cause this, because a file is made durable before the trailer that refers to it is written.
      */
     private void checkNextFile(LiveFile last) throws IOException {
         reader.open(last.file);

@@ -94,9 +94,9 @@ record StartRecord(
     }
 
     /**
-     * Decodes a slot, or returns null if it is damaged. The slot's format version covers the entire
-     * journal: a release that changes frames or metadata files raises it first, and keeps the
-     * checksum at the same offset.
+     * Decodes a slot of the start file, or returns null if the slot is damaged. The slot's format
+     * version applies to the entire journal. A release that changes the format of frames or
+     * metadata files must raise this version first, and must keep the checksum at the same offset.
      *
      * @throws io.waystation.spi.WaystationException ({@code FATAL}) if a newer release wrote the
      *     slot

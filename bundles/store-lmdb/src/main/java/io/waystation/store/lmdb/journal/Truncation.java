@@ -88,8 +88,8 @@ final class Truncation {
         empty.position = nextPosition;
         empty.chain = FrameHeader.chain(appender.tail().chain, 0, incarnation);
         empty.offset = FileHeader.LENGTH;
-        // Use the old incarnation, so that the file counts as stale until the start file refers to
-        // it.
+        // Write the new file's header with the old incarnation, so that recovery treats the file as
+        // stale until the start record refers to it.
         empty.incarnation = before.incarnation();
         long sequence = live.last().header.sequence() + 1;
         FileHeader header = Appender.headerFor(empty, sequence, 0, spare.size());

@@ -39,8 +39,8 @@ public final class Segment {
     public static final String SEALED_FILE = "sealed";
 
     /**
-     * The number of bytes freed by each truncation step. A device discards this much in a few
-     * milliseconds.
+     * The number of bytes by which {@link #shrink} truncates the file in each step. A device can
+     * discard this amount in a few milliseconds.
      */
     private static final long SHRINK_STEP_BYTES = 16 << 20;
 
@@ -191,8 +191,8 @@ public final class Segment {
     }
 
     /**
-     * Updates the segment's list entry from its metadata, which has the first record's time after
-     * the first write.
+     * Updates this segment's entry in the segment list from its metadata. The store time of the
+     * first record is known only after the first write.
      */
     void updateRow(SegmentMeta meta) {
         row = new SegmentRow(meta.basePosition(), meta.firstIndex(), meta.firstTimeMs());

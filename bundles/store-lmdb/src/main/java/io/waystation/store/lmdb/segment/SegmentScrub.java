@@ -26,7 +26,10 @@ public final class SegmentScrub implements StoreScrub {
     private long nextIndex;
     private @Nullable BlockChecksums blocks;
 
-    /** Creates a pass that ignores frames after {@code lastIndex}, so that it ends under load. */
+    /**
+     * Creates a verification pass. It ignores frames after {@code lastIndex}, so that it finishes
+     * even while the segment keeps growing.
+     */
     public SegmentScrub(Segment segment, long lastIndex) {
         this.segment = segment;
         this.pages = segment.guard().scrub();

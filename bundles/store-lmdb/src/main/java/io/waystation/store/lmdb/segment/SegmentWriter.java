@@ -14,8 +14,8 @@ final class SegmentWriter {
     private SegmentWriter() {}
 
     /**
-     * Writes the part of a flush that the segment does not contain yet. After a crash, the segment
-     * may be ahead of the frames that are flushed again.
+     * Writes the part of a flush that the segment does not contain yet. After a crash, frames are
+     * flushed again, and the segment may already contain some or all of them.
      *
      * @return the segment's new metadata, which is written in the same transaction
      */

@@ -38,8 +38,8 @@ public final class Segments {
     private static final long MAP_EXTRA_BYTES = 4L << 30;
 
     /**
-     * The maximum size of a file whose creation a crash interrupted: two LMDB pages of the largest
-     * size.
+     * The maximum size of a data file that is treated as incompletely created by a crashed process.
+     * It equals two LMDB pages of the largest page size.
      */
     private static final long UNFINISHED_BYTES_MAX = 64 << 10;
 
@@ -109,8 +109,8 @@ public final class Segments {
     }
 
     /**
-     * Opens a segment whose first commit is known to be durable, so that a missing file or missing
-     * metadata is damage.
+     * Opens a segment for writing. Its first commit is known to be durable, so a missing file or
+     * missing metadata is reported as damage.
      */
     private static SegmentMeta openForWriting(Segment segment) {
         if (segment.bytesOnDisk() == 0) {
@@ -143,8 +143,8 @@ public final class Segments {
     }
 
     /**
-     * Adds the segments that the state does not list because a crash came between their first
-     * commit and the state's.
+     * Adds the segments that exist on disk but are missing from the state's segment list. This
+     * happens after a crash between a segment's first commit and the following commit of the state.
      */
     private void adoptUnlisted(List<Segment> found) {
         long lastListedBase = found.isEmpty() ? -1 : found.getLast().basePosition();
@@ -215,8 +215,9 @@ public final class Segments {
     private void openLast(Segment last) {
         SegmentMeta meta = last.isSealed() ? metaOf(last) : openForWriting(last);
         if (meta.endPosition() == meta.basePosition()) {
-            // The successor of an empty segment would have the same name, so the segment must
-            // remain writable.
+            // An empty segment must be writable, so fail if it is damaged. No new segment can
+            // follow it, because both would have the same base position and therefore the same
+            // name.
             last.guard().requireIntact();
         }
         if (!meta.isSealed()) {
@@ -420,9 +421,9 @@ public final class Segments {
     }
 
     /**
-     * Writes a point-in-time copy of each segment into a new directory. The caller must suspend
-     * deletions, so that the copy includes every segment that existed when they were suspended, as
-     * well as later ones.
+     * Writes a point-in-time copy of each segment into a new directory. The caller must suspend the
+     * deletion of segments first. The copy then includes every segment that existed at that time,
+     * as well as later ones.
      */
     public void copyTo(Path target) throws IOException {
         Files.createDirectory(target);

@@ -171,7 +171,8 @@ public final class LmdbStateTable implements StateTable {
         }
 
         byte @Nullable [] next() {
-            // Only the key's tag matters here: it keeps the cursor within the state entries.
+            // Only the key's tag byte is compared. It stops the cursor at the end of the state
+            // entries, before keys of other kinds.
             ByteBuffer key = StateKeys.state(view.newKey(), start);
             return key(view.next(key, StateKeys.TAG_LENGTH));
         }

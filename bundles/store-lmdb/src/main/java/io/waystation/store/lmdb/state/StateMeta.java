@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 /**
  * The metadata of the state environment.
  *
- * @param end the point in the log up to which the state is complete
+ * @param end the index, end position and term of the last frame that the state reflects
  * @param trimmedPosition the position before which the log cannot be read
  * @param isResetPending whether a reset of the store to {@code end} has started and must be
  *     completed

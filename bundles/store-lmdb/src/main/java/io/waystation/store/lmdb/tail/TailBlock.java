@@ -127,8 +127,9 @@ public final class TailBlock implements AutoCloseable {
                 high = middle - 1;
             }
         }
-        // Only the last frame that starts at or before the position can match, because frames
-        // without a record occupy no positions and precede the record at the same position.
+        // Only the last frame that starts at or before the position can contain it. Frames without
+        // a record have zero length in the log, and come before the record that starts at the same
+        // position.
         return high >= 0 && position < positions[high] + logLength(high) ? high : -1;
     }
 

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * A seeded run of journal operations, together with the expected content at every point. A frame is
- * often identical to one that was lost or truncated at the same index, so that only its incarnation
- * distinguishes the two.
+ * A seeded random sequence of journal operations, with the expected content after each. The run
+ * often rewrites a lost or truncated frame with identical content, so that the old and the new
+ * frame differ only in their incarnation.
  */
 final class JournalRun {
     static final Path DIRECTORY = Path.of("/data/journal");

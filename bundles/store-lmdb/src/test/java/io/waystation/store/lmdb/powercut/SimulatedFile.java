@@ -37,7 +37,7 @@ final class SimulatedFile {
         unforced.add(new Change(at, operation));
     }
 
-    /** Makes the changes durable that were recorded before the given operation number. */
+    /** Makes all changes before the given operation number durable. */
     void force(int before) {
         int count = 0;
         while (count < unforced.size() && unforced.get(count).at < before) {

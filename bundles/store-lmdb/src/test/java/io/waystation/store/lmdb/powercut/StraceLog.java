@@ -48,8 +48,8 @@ public final class StraceLog {
     private static final String RESUMED = " resumed>";
 
     /**
-     * The separator before the result. It appears only if the call returned before its thread
-     * ended.
+     * The separator before a system call's result. It is absent if the thread exited before the
+     * call returned.
      */
     private static final String RETURNED = " = ";
 
@@ -141,8 +141,8 @@ public final class StraceLog {
             open.remove(new Scanner(call.substring(CLOSE.length())).useDelimiter("\\D+").nextInt());
         } else if (call.startsWith("<...")) {
             String rest = call.substring(call.indexOf(RESUMED) + RESUMED.length());
-            // A thread that exits with its process is logged as resumed, but its call has no
-            // result.
+            // When the process exits, strace logs a pending call as resumed but without a result.
+            // Ignore such a call.
             PendingCall first = rest.contains(RETURNED) ? pending.remove(thread) : null;
             if (first != null) {
                 handle(SystemCall.parse(first.text + rest), first.startedAt);
@@ -176,8 +176,8 @@ public final class StraceLog {
     }
 
     /**
-     * Returns a path argument if it is below the disk's directory or is the notes file, and
-     * otherwise the root path.
+     * Returns a path argument of a system call if it is below the disk's directory or is the notes
+     * file. Otherwise returns the root path, which stands for an untracked file.
      */
     private Path trackedPath(SystemCall call, int string) {
         String text = call.string(string);
