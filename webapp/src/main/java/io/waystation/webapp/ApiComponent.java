@@ -63,8 +63,8 @@ public final class ApiComponent {
     }
 
     /**
-     * Requires a cluster secret in a cluster. Accounts are stored in the controller, where an
-     * unauthenticated peer could create one.
+     * Fails if the node belongs to a cluster and has no cluster secret. User accounts are stored in
+     * the controller, so an unauthenticated peer could otherwise create an account.
      */
     private static void checkPeersAreAuthenticated(ConsoleComponent.Settings settings) {
         if (settings.cluster_nodes().length > 0 && settings.cluster_secret().isEmpty()) {

@@ -102,7 +102,8 @@ public final class Main extends RootCommand {
     }
 
     private static CommandLine line(boolean usesStandardOutput, String... args) {
-        // Building the model of all commands would delay every command and every start of a node.
+        // Load only the requested command if possible. Building picocli's model of all commands
+        // would slow down every command and every node start.
         CommandLine line =
                 selfContainedCommand(args)
                         .map(command -> new CommandLine(new RootCommand()).addSubcommand(command))
@@ -115,8 +116,8 @@ public final class Main extends RootCommand {
     }
 
     /**
-     * Returns the command that the first argument names. Returns empty for help and completion,
-     * which need the model of all commands.
+     * Returns the class of the command that the first argument names. Returns empty for {@code
+     * help} and {@code completion}, which need picocli's model of all commands.
      */
     private static Optional<Class<?>> selfContainedCommand(String... args) {
         if (args.length == 0) {

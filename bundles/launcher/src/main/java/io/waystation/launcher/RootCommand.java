@@ -59,7 +59,10 @@ class RootCommand implements Runnable, GlobalOptions {
     @SuppressWarnings("UnusedVariable") // Picocli reads this field.
     private boolean version;
 
-    /** False when the caller redirects the output. */
+    /**
+     * Whether commands write to the process's standard output. It is false if a caller in the same
+     * JVM supplies its own writers.
+     */
     private boolean usesStandardOutput;
 
     @Spec private @Nullable CommandSpec spec;

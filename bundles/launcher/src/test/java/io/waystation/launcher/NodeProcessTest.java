@@ -171,8 +171,8 @@ class NodeProcessTest {
     }
 
     /**
-     * The second start fails because of the settings that the bundle wrote, which triggers a third
-     * start with the previous settings.
+     * A bundle writes settings that make startup fail, and then restarts the node. The node must
+     * revert to its previous settings and start again.
      */
     @Test
     void restartsInSameProcessAndRevertsFailingSettings() throws IOException {

@@ -184,8 +184,8 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     }
 
     /**
-     * Returns a result that reports no change, or fails with {@code RETRY} if the target does not
-     * accept writes.
+     * Returns the result of a switchover or failover that had nothing to change. Fails with {@code
+     * RETRY} if the target does not accept writes.
      */
     private static DisasterRecovery.Transition unchanged(ReplicaView target) {
         if (!target.isWritable()) {

@@ -69,7 +69,8 @@ final class Failover {
 
     private void requirePromotable(SiteStatus own) {
         long end = own.committed().position();
-        // During its first seeding, a mirror's only record is the marker that its log is stale.
+        // A mirror that has not yet received its first snapshot also counts as empty. Its only
+        // record is the one that marks its log as stale.
         boolean isEmpty =
                 end == 0
                         || (own.role() == SiteRole.STALE
@@ -106,7 +107,9 @@ final class Failover {
     private synchronized SiteEpoch advance(SiteEpoch initial) {
         SiteStatus own = context.status();
         if (own.role() == SiteRole.PRIMARY && context.options().witness() != null) {
-            // The lease is enough to exclude the other site, so the wait after a restart can end.
+            // A restarted primary normally waits for a report from the other site before it accepts
+            // writes. End that wait, because the site lease already prevents both sites from
+            // writing.
             context.group().authority().observe(own.epoch().number(), "", "");
         }
         if (own.role() == SiteRole.STALE) {
@@ -157,10 +160,12 @@ final class Failover {
     }
 
     /**
-     * Returns the number of the new epoch. A mirror in the latest epoch is its only possible
-     * successor, and uses the next number. Any other log may have missed an unreported promotion,
-     * so it skips a number. The two sites then use numbers of different parity, and never start the
-     * same epoch.
+     * Returns the number of the new site epoch. A mirror that is in the latest epoch uses the next
+     * number, because only that mirror can succeed the epoch.
+     *
+     * <p>In any other case, the other site may have been promoted without reporting it, so at least
+     * one number is skipped. One site then uses odd numbers and the other even ones, so they never
+     * start the same epoch.
      */
     private int nextEpoch(SiteStatus own, long logId) {
         int latest =
@@ -189,7 +194,8 @@ final class Failover {
     }
 
     /**
-     * Promotes if the voters confirm that the lease has expired and the loss is within the limit.
+     * Promotes this site automatically if the voters confirm that the primary's lease has expired
+     * and that the possible data loss is within the limit.
      */
     synchronized void promoteIfPrimaryIsLost() {
         SiteStatus own = context.status();
@@ -199,7 +205,8 @@ final class Failover {
                 || own.role() != SiteRole.MIRROR) {
             return;
         }
-        // An expired lease proves nothing if the primary writes without a lease.
+        // Fail over only if the primary is configured with a witness. Otherwise it writes without a
+        // lease, so an expired lease does not prove that it has stopped.
         boolean isLeased =
                 context.lastKnownPeer()
                         .filter(
@@ -225,9 +232,10 @@ final class Failover {
     }
 
     /**
-     * Returns whether the primary became reachable within the last lease period, which it gets to
-     * renew its lease. Otherwise a mirror that was too far behind would fetch until the loss is
-     * within the limit, take over, and drop the rest.
+     * Returns whether the primary became reachable again within the last lease period. No failover
+     * happens during that period, so that the primary can renew its lease. Without this delay, a
+     * lagging mirror would catch up until the loss is within the limit, and then take over and lose
+     * the remaining records.
      */
     private boolean hasPeerJustReturned() {
         boolean isReachable = context.peer().isPresent();

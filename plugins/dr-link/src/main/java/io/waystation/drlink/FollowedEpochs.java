@@ -12,9 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Persists that the other site has rejoined after a failover, so that a later network partition is
- * not mistaken for the loss of that site. Each such epoch is recorded as an empty file. Used only
- * without a witness. Thread-safe if a single thread calls {@link #record}.
+ * Records on disk that the other site has rejoined after a failover, so that a later network
+ * partition is not mistaken for the loss of that site. There is one empty file for each site epoch
+ * that the other site has joined. Used only without a witness. Thread-safe if a single thread calls
+ * {@link #record}.
  */
 record FollowedEpochs(LinkOptions options, Topology topology) {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedEpochs.class);

@@ -32,8 +32,8 @@ record ForkSearch(LinkContext context, ReplicaView other) {
     }
 
     /**
-     * Finds the common prefix by a binary search on record checksums, with at most one request per
-     * bit of the position.
+     * Finds the common prefix by a binary search that compares record checksums with the other
+     * site. The number of requests is logarithmic in {@code endPosition}.
      */
     private long bisect(long endPosition) {
         long common = UNKNOWN;

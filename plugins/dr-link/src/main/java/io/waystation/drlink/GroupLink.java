@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The link of one replica. One thread handles roles and leases and another transfers data, so that
- * a slow transfer never delays a lease. Thread-safe.
+ * Runs the disaster-recovery link for one replica. One thread handles roles and leases and another
+ * transfers data, so that a slow transfer never delays a lease. Thread-safe.
  */
 final class GroupLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLink.class);
@@ -112,8 +112,8 @@ final class GroupLink implements AutoCloseable {
                                         .authority()
                                         .observeFeatureLevel(peer.status().featureLevel()));
         try {
-            // Link before the startup wait ends, so that a new group's log starts with its first
-            // epoch.
+            // Link a new group before calling observePeer, which allows a newly started primary to
+            // accept writes. The group's log then begins with its first site epoch.
             context.peer().ifPresent(peer -> linkIfNew(own, peer.status()));
         } finally {
             observePeer(own);
@@ -130,7 +130,8 @@ final class GroupLink implements AutoCloseable {
                                     options.peerSite(),
                                     Advice.failover(options.site(), context.name())));
         }
-        // The voters can limit the data loss only if this log is a prefix of the primary's.
+        // Never fail over automatically to a diverged log. The voters can limit the data loss only
+        // if this log is a prefix of the primary's.
         if (!fetcher.hasDiverged(own)) {
             failover.promoteIfPrimaryIsLost();
         }

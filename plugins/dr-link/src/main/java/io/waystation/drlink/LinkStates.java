@@ -152,7 +152,8 @@ record LinkStates(LinkOptions options, Topology topology) {
             return new Condition(
                     "blocked", "Site " + describe(primary) + "; site " + describe(mirror));
         }
-        // The primary measures the lag only if the mirror's log is a prefix of its own.
+        // A negative lag means that the primary has not confirmed that the mirror's log is a prefix
+        // of its own.
         if (primary.group().lagMs() < 0) {
             return UNCONFIRMED;
         }

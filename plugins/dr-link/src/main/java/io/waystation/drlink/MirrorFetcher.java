@@ -32,7 +32,10 @@ final class MirrorFetcher {
 
     private final LinkContext context;
 
-    /** The epoch in which the primary was last seen to lack records of this log. */
+    /**
+     * The site epoch in which this log was last found to have records that the primary lacks, or
+     * null.
+     */
     private volatile @Nullable SiteEpoch divergedIn;
 
     MirrorFetcher(LinkContext context) {
@@ -68,7 +71,8 @@ final class MirrorFetcher {
         if (own.role() == SiteRole.FENCED
                 && after.position() > 0
                 && after.position() != source.status().epoch().forkPosition()) {
-            // A former primary can resume only if the next record is the one that ends its epoch.
+            // This former primary's log does not end where the new primary's epoch branched off, so
+            // it cannot resume by fetching.
             recover(own, source, LogSource.Match.UNAVAILABLE);
             return;
         }
@@ -88,7 +92,8 @@ final class MirrorFetcher {
             if (appending != null || read.records().isEmpty()) {
                 onProgress.run();
             }
-            // After a switchover, a pending fetch can return this site's own new records.
+            // Discard the response if this site's role has changed. After a switchover, a pending
+            // fetch can return records that this site wrote itself.
             if (!read.records().isEmpty() && context.status().role() == own.role()) {
                 appending = context.group().authority().append(after, read.records());
                 for (BatchRecord record : read.records()) {
@@ -144,7 +149,8 @@ final class MirrorFetcher {
         if (source.isPrimary()) {
             return theirs.number() >= own.epoch().number() || theirs.logId() != own.epoch().logId();
         }
-        // In a switchover the old primary is a mirror before its last record has been fetched.
+        // Also follow a mirror that is one epoch ahead. In a switchover, the old primary becomes a
+        // mirror before this site has fetched its last record.
         return own.role() == SiteRole.MIRROR
                 && own.epoch().isLinked()
                 && source.status().role() == SiteRole.MIRROR
@@ -187,7 +193,8 @@ final class MirrorFetcher {
     private void recover(SiteStatus own, ReplicaView source, LogSource.Match match) {
         SiteEpoch theirs = source.status().epoch();
         boolean isSameEpoch = theirs.equals(own.epoch());
-        // Within one epoch the mirror may have the better copy, so an operator must decide.
+        // If the logs have diverged within one epoch, the mirror may have the better copy, so an
+        // operator must decide which one to keep.
         if (!source.isPrimary() || (isSameEpoch && match == LogSource.Match.DIVERGED)) {
             throw diverged(own, source);
         }

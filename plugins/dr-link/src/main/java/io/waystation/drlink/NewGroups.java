@@ -15,8 +15,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Makes the surviving site the primary of a group that is created while the other site is lost, and
- * keeps the witness informed of the groups that exist. Thread-safe; methods block.
+ * Handles groups that are created while the other site is lost, by making the surviving site their
+ * primary. It also registers the existing groups with the witness. Thread-safe; methods block.
  */
 final class NewGroups {
     private static final Logger LOG = LoggerFactory.getLogger(NewGroups.class);
@@ -125,8 +125,8 @@ final class NewGroups {
                             witness ->
                                     witness.assignLog(context.name(), own.epoch().logId(), true));
         } catch (WaystationException e) {
-            // A witness of an earlier release rejects this request, but it also rejects every claim
-            // of a new group.
+            // A witness of an earlier release rejects this request. That is harmless, because such
+            // a witness also prevents either site from claiming a new group.
             LOG.debug("The witness did not record the log of group {}", context.name(), e);
         }
     }

@@ -21,8 +21,9 @@ final class PrimaryMonitor {
     private static final int LEASES_BEFORE_ALARM = 3;
 
     /**
-     * The duration of an alarm, which is raised again while its cause lasts. It exceeds the
-     * consoles' poll interval of ten seconds.
+     * How long an alarm stays active after it was last raised. It is raised repeatedly while its
+     * cause lasts. The duration exceeds the consoles' poll interval of ten seconds, so that they do
+     * not miss it.
      */
     private static final long ALARM_MS = 15_000;
 
@@ -61,7 +62,10 @@ final class PrimaryMonitor {
                 : 0;
     }
 
-    /** Returns whether the voters grant no further lease for an epoch. Thread-safe. */
+    /**
+     * Returns whether the voters have ended the epoch, and will therefore grant no further lease
+     * for it. Thread-safe.
+     */
     boolean hasEnded(SiteEpoch epoch) {
         return lease != null && lease.hasEnded(epoch);
     }
@@ -112,9 +116,9 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Returns whether to let the site lease expire, because this master's disk has stalled and a
-     * healthy mirror can take over without loss. If this site elects a new master first, that
-     * master renews the lease in time.
+     * Returns whether to stop renewing the site lease. That applies if this master's disk has
+     * stalled and a healthy mirror can take over without loss. If this site elects a new master
+     * before the lease expires, the new master renews it.
      */
     private boolean shouldStepDown(SiteStatus own) {
         return context.isDiskStalled().getAsBoolean()
@@ -132,10 +136,13 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Returns the log size up to which the primary may write. Unless the lag action refuses writes,
-     * the limit advances before writes reach it. Voters keep the highest limit, so it stays only
-     * half of the allowed lag ahead; otherwise a mirror that has just returned could not take over,
-     * however small its lag.
+     * Returns the log size up to which the primary may write. If the lag action refuses writes,
+     * this is the mirror's size plus the allowed lag. Otherwise the limit advances before writes
+     * reach it.
+     *
+     * <p>An advancing limit stays only about half of the allowed lag ahead of the log, because
+     * voters judge the possible data loss by the highest limit that they have granted. With a
+     * higher limit, a mirror that has just reconnected could not take over, however small its lag.
      */
     private long bytesLimit(LogPoint own, @Nullable LogPoint mirrored) {
         long ahead = own.bytes() + (limits.lagBytesMax() + limits.throttledBytes()) / 2;
@@ -157,8 +164,9 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Permits reads on a slave for as long as its master's site lease lasts. A slave requests no
-     * lease itself, because that would prevent the failover of a site without a master.
+     * Permits reads on a slave for as long as its master's site lease lasts. A slave does not
+     * request a lease itself, because its renewals would prevent a failover when this site has no
+     * master.
      */
     private void shareLease(SiteStatus own) {
         context.topology().replicas(context.options().site(), context.name()).stream()

@@ -21,9 +21,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Moves one replica through the phases of a {@link MirrorSeed}, in step with the other replicas of
- * its site. The member with the lowest node id downloads the snapshot from the primary and the
- * others copy it from that member, so it crosses the link only once. Not thread-safe, except for
+ * Initializes one mirror replica from a snapshot. The replica goes through the phases of a {@link
+ * MirrorSeed} in step with the other replicas of its site.
+ *
+ * <p>The member with the lowest node id downloads the snapshot from the primary. The others copy it
+ * from that member, so it is transferred between the sites only once. Not thread-safe, except for
  * {@link #preempt}.
  */
 final class Seeding {
@@ -96,8 +98,10 @@ final class Seeding {
     }
 
     /**
-     * Runs the promotion of a stale master. No replica retires its data before all have staged the
-     * snapshot, so the lock keeps this replica from staging it in the meantime. Thread-safe.
+     * Promotes this master although its log is stale, instead of completing the seeding. This
+     * object's lock keeps the replica from staging the snapshot during the promotion. That protects
+     * the old data, because no replica replaces its data until all have staged the snapshot.
+     * Thread-safe.
      *
      * @throws WaystationException ({@code RETRY}) if the seeding can already complete without the
      *     other site

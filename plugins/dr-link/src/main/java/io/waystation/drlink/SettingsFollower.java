@@ -34,7 +34,8 @@ record SettingsFollower(LinkHost host, Topology topology, Map<GroupName, GroupLi
                                     settings.merge(
                                             fetch(context, own), own.role() == SiteRole.PRIMARY));
         } catch (WaystationException e) {
-            // An unreachable site or controller has its own alarm.
+            // Raise no alarm for a retryable failure, because an unreachable site or controller
+            // already has its own.
             if (e.category() != Category.RETRY) {
                 context.group()
                         .alarms()

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Serves the files of a primary's new snapshot, or of a mirror's staged one. Thread-safe. */
+/**
+ * Serves snapshot files to a replica that is being seeded. A primary serves a snapshot that it
+ * creates on request, and a mirror serves the one that it has downloaded and staged. Thread-safe.
+ */
 final class SnapshotExport {
     /** The idle time after which an unread snapshot is deleted, because it pins disk space. */
     private static final long IDLE_NS_MAX = TimeUnit.MINUTES.toNanos(10);

@@ -5,7 +5,7 @@ import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
 /**
- * Raises an alarm on the masters of both sites while each has a log that it wrote as the primary.
+ * Raises an alarm on the masters of both sites while both have accepted writes as the primary.
  * Unlike {@code DR_LINK}, this alarm fails the cluster check. Not thread-safe.
  */
 final class SplitBrainMonitor {
@@ -27,8 +27,8 @@ final class SplitBrainMonitor {
             agreedNs = nowNs;
             context.group().alarms().clear(KIND, options.peerSite());
         } else if (!isSameLog(own, peer) || nowNs - agreedNs > options.limits().leaseNs()) {
-            // If both sites share one log, the former primary gets one lease period to detect the
-            // failover.
+            // If both sites have the same log id, the alarm is delayed by one lease period, so that
+            // the former primary can detect the failover first.
             String message =
                     "Both sites have accepted writes. "
                             + new LinkStates(options, context.topology())

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 
 /**
  * Transfers a group to the other site without data loss. Runs on the primary's master. The only
- * durable step is the commit of one record. After a failure before that step, this site resumes;
- * after it, the other site takes over as soon as it has fetched the record.
+ * durable step is the commit of the record that names the new primary. If the switchover fails
+ * before that commit, this site resumes writing. If it fails later, the other site takes over as
+ * soon as it has fetched the record.
  */
 record Switchover(LinkContext context) {
     /**

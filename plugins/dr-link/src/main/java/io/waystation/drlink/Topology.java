@@ -136,8 +136,8 @@ final class Topology implements AutoCloseable {
     }
 
     /**
-     * Returns the voters on the lease of a primary whose mirror is at the given site, or empty if
-     * there is no witness.
+     * Returns the voters that grant the primary's site lease: the witness and the nodes of the
+     * given mirror site. Returns empty if there is no witness.
      */
     Optional<SiteQuorum> quorum(String mirrorSite) {
         return peersAt(LinkOptions.WITNESS)

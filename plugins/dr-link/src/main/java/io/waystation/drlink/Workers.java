@@ -16,8 +16,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Threads that stop together. They are never interrupted, because an interrupt closes any file
- * channel of the store that the thread is reading. Thread-safe.
+ * A group of threads that are stopped together. They are never interrupted, because an interrupt
+ * would close the store's file channel that the thread is reading. Thread-safe.
  */
 final class Workers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
@@ -75,7 +75,10 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** Waits for a result, and throws its failure or {@code RETRY} after a timeout. */
+    /**
+     * Waits for a future and returns its result. Rethrows its failure, and fails with {@code RETRY}
+     * on a timeout.
+     */
     static <T> T await(Future<T> result) {
         try {
             return result.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);

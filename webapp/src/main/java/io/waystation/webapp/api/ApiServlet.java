@@ -45,7 +45,8 @@ public final class ApiServlet extends HttpServlet {
                     headers.forEach(response::setHeader);
                     return response.getOutputStream();
                 };
-        // getParameter would consume a JSON body that curl has labelled as a form.
+        // Parse the query string directly. getParameter would also consume a JSON body that is sent
+        // with a form content type, as curl does by default.
         Map<String, String> query = new HashMap<>();
         try {
             UrlEncoded.decodeTo(

@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
-/** The identity that the HTTPS port presents; it changes without a restart. Thread-safe. */
+/**
+ * Supplies the current key and certificate of the HTTPS port, which can change without a restart.
+ * Thread-safe.
+ */
 public record ServerKey(Supplier<TlsIdentity> current) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKey.class);
 
@@ -36,7 +39,9 @@ public record ServerKey(Supplier<TlsIdentity> current) {
         return new ServerKey(() -> files.get().identity());
     }
 
-    /** Uses the node's identity while it has one, and the self-signed one otherwise. */
+    /**
+     * Uses the node's TLS certificate while it has one, and the self-signed certificate otherwise.
+     */
     public static ServerKey ofNode(NodeTls tls, TlsFiles selfSigned) {
         Supplier<TlsFiles.Content> fallback = tls.watch("console-self-signed", selfSigned);
         return new ServerKey(() -> tls.identity().orElseGet(() -> fallback.get().identity()));

@@ -107,8 +107,8 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     /**
-     * Runs an operation; an error is shown at its field within {@code scope}, or else as a
-     * notification.
+     * Runs an operation. An error is shown next to the field in {@code scope} that caused it, or as
+     * a notification if there is no such field.
      */
     public final boolean attemptIn(Component scope, Runnable work) {
         return attempt(

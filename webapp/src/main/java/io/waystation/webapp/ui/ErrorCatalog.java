@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Looks up the translation and the input field of a server error in {@code errors.txt}. The key is
- * the English message, because errors from brokers, the controller and other nodes arrive as text.
- * Thread-safe.
+ * Looks up a server error in {@code errors.txt}, to find its translation and the input fields that
+ * can cause it. The key is the English message, because errors from brokers, the controller and
+ * other nodes arrive as text. Thread-safe.
  */
 final class ErrorCatalog {
     private static final String PATH = "/io/waystation/webapp/texts/errors.txt";

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Shows server errors in the user's language and at their field. Callers hold the session lock. */
+/**
+ * Translates server errors into the user's language, and shows them next to the input field that
+ * caused them. Callers must hold the session lock.
+ */
 public final class ErrorMessages {
 
     private ErrorMessages() {}

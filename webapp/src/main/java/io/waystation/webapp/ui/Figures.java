@@ -3,7 +3,7 @@ package io.waystation.webapp.ui;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
-/** A row of labelled headline values. */
+/** A row of key figures, each with a label. */
 public final class Figures extends Div {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,10 @@ public final class Figures extends Div {
         addClassName("figures");
     }
 
-    /** Appends a figure and returns the element, with the given id, that holds its value. */
+    /**
+     * Appends a labelled figure. Returns the element that displays its value, which gets the given
+     * id.
+     */
     public Span figure(String id, String labelKey) {
         Span label = new Span(getTranslation(labelKey));
         label.addClassName("label");

@@ -91,8 +91,8 @@ public final class Form {
         Button submit = new Button(view.getTranslation(submitKey), event -> submit(work));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        // Bind Enter to submit only without a text area or row filter, where Enter must not confirm
-        // the dialog.
+        // Let Enter submit the dialog, unless it has a text area or a row filter. In those fields,
+        // Enter must not confirm the dialog.
         if (fields.getChildren().noneMatch(TextArea.class::isInstance)
                 && !RowFilter.hasGrids(fields)) {
             submit.addClickShortcut(Key.ENTER).listenOn(dialog);

@@ -36,7 +36,8 @@ public final class RowFilter extends TextField {
 
     private static Stream<DataGrid<?>> grids(Component parent) {
         if (parent instanceof TabSheet tabs) {
-            // The content of a tab is not a child until the tab is shown.
+            // Visit each tab explicitly, because its content is not a child component until the tab
+            // is shown.
             return IntStream.range(0, tabs.getTabCount())
                     .mapToObj(index -> tabs.getComponent(tabs.getTabAt(index)))
                     .flatMap(RowFilter::grids);

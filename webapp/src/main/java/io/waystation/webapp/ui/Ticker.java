@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 
 /** Runs the periodic refreshes of open pages on a small shared pool. Thread-safe. */
 public final class Ticker {
-    /** The servlet context attribute that holds the ticker. */
+    /** The name of the servlet context attribute that holds the {@code Ticker}. */
     public static final String NAME = Ticker.class.getName();
 
     private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);

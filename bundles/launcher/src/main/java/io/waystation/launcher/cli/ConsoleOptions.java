@@ -45,7 +45,8 @@ public final class ConsoleOptions {
     private @Nullable CommandSpec spec;
 
     /**
-     * Returns whether the command signs in as the local node's user, which has the operator role.
+     * Returns whether the command signs in to the local node with the key in its data directory,
+     * instead of with a user account. That key grants the operator role.
      */
     public boolean isLocal() {
         return console == null && user == null;

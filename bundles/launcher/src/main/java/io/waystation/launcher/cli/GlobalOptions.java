@@ -19,6 +19,9 @@ public interface GlobalOptions {
     /** Returns the home directory that {@code --home} or the environment selects. */
     Home home();
 
-    /** Returns whether the output goes to a pipe or file, which gets message bodies unchanged. */
+    /**
+     * Returns whether the output goes to a pipe or file. Message bodies are then written without
+     * escaping.
+     */
     boolean isPiped();
 }

@@ -40,7 +40,11 @@ public final class HelpCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Joins description lines that end mid-sentence: the first line is a command's summary. */
+    /**
+     * Joins each description line that ends mid-sentence with the next line, for a command and its
+     * subcommands. Picocli shows only the first line as the summary, so it must be a complete
+     * sentence.
+     */
     public static void joinSentences(CommandLine command) {
         UsageMessageSpec usage = command.getCommandSpec().usageMessage();
         usage.description(

@@ -18,9 +18,9 @@ public final class LocalApi {
     private LocalApi() {}
 
     /**
-     * Signs in as the node's user.
+     * Signs in to the local node with the key in its data directory.
      *
-     * @param timeout for each request
+     * @param timeout the timeout of each request
      * @throws StartException if the node is not running or has no API
      */
     public static ApiClient connect(Home home, Duration timeout) throws IOException {
@@ -30,7 +30,8 @@ public final class LocalApi {
                             + home.root()
                             + "; start it, or select a node with --console");
         }
-        // Only a node without the console role writes this file.
+        // A node without the console role publishes its API URL in this file. Other nodes serve the
+        // API at the console's URL.
         Path apiUrl = home.data().resolve("api-url");
         if (Files.exists(apiUrl)) {
             return ApiClient.local(Files.readString(apiUrl), home.data(), timeout);

@@ -75,7 +75,8 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
                 file,
                 draft -> {
                     Channels.newOutputStream(draft).write(content);
-                    // Invalid settings throw here, which cancels the replacement.
+                    // Validate the new file. Invalid settings throw an exception, which leaves the
+                    // old file in place.
                     Map<String, String> unused = texts(DurableFiles.temporary(file));
                     keepFallback();
                 },
@@ -92,8 +93,8 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
     }
 
     /**
-     * Writes a sibling of the settings file with the same permissions, because it contains the same
-     * secrets.
+     * Writes a copy next to the settings file, with the given suffix. The copy gets the same
+     * permissions, because it contains the same secrets.
      */
     private static void writeSibling(Home home, String suffix, byte[] content) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(home.settings());

@@ -17,9 +17,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A placeholder file that is deleted when the disk is full. Signing in, shortening retention and
- * trimming a log all write before they delete anything, so they need some free space. The file is
- * smaller than the space that brokers leave free, so new messages cannot use up the released space.
+ * Reserves disk space in a placeholder file, and deletes the file when the disk is full. The
+ * operator needs that space to recover, because signing in, shortening retention and trimming a log
+ * all write before anything is deleted.
+ *
+ * <p>The file is smaller than the free space that brokers require to accept writes, so new messages
+ * cannot use up the released space.
  */
 public final class EmergencyReserve {
     private static final Logger LOG = LoggerFactory.getLogger(EmergencyReserve.class);

@@ -56,16 +56,17 @@ public record Home(Path root) {
     }
 
     /**
-     * Returns the record of the cluster's id and nodes, which the transport keeps outside {@code
-     * data}. It is in {@code etc} unless that is read-only.
+     * Returns the file in which the transport records the cluster's id and nodes. It is kept
+     * outside {@code data}: in {@code etc}, or in the home directory itself if {@code etc} is
+     * read-only.
      */
     public Path membership() {
         return (Files.isWritable(etc()) ? etc() : root).resolve(MEMBERSHIP_FILE);
     }
 
     /**
-     * Returns the file with the node's own client credentials, for the node's OS user. It does not
-     * exist until there are client users.
+     * Returns the file with the client credentials that commands run by the node's OS user can use.
+     * It does not exist until there are client users.
      */
     public Path clientKeys() {
         return data().resolve("client-keys");

@@ -9,15 +9,18 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Publishes the console's address for the desktop entry, whose user cannot read the node's home.
- * Stateless.
+ * Writes the console's URL to a file for the desktop shortcut, because the desktop user cannot read
+ * the node's home directory. Stateless.
  */
 public final class ConsoleUrlFile {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleUrlFile.class);
 
     private ConsoleUrlFile() {}
 
-    /** Writes the file that the systemd unit names, if any. A failure is only logged. */
+    /**
+     * Writes the URL to the file named by {@code WAYSTATION_CONSOLE_URL_FILE}, which the systemd
+     * unit sets. Does nothing if it is not set. A failure is only logged.
+     */
     public static void publish(String url) {
         String file = System.getenv("WAYSTATION_CONSOLE_URL_FILE");
         if (file == null) {

@@ -27,11 +27,13 @@ public final class NativeLibraries {
     private NativeLibraries() {}
 
     /**
-     * Creates a private directory in the first place that allows execution: the preferred one, the
-     * temporary directory, or the cache directory that systemd provides.
+     * Creates a private directory for the native libraries in the first location that allows
+     * execution. The candidates are the preferred directory, the temporary directory, and the cache
+     * directory that systemd provides.
      *
-     * @param preferred cleared at each start, so that a killed node leaves nothing behind
-     * @throws IOException if no place allows execution
+     * @param preferred a directory that is cleared at each start, so that the files of a killed
+     *     node do not accumulate
+     * @throws IOException if no location allows execution
      */
     public static synchronized void chooseDirectory(Path preferred) throws IOException {
         List<Path> candidates = new ArrayList<>();

@@ -153,7 +153,8 @@ record AclReader(ImportPlan plan) {
 
     private void reportUnknownFields(String user, Map<?, ?> fields, Set<String> known) {
         for (Object field : fields.keySet()) {
-            // Without a space after its colon, a value is parsed as part of the field's name.
+            // If the space after a colon is missing, YAML parses the value as part of the field's
+            // name. Strip the value before the name is reported.
             String name = text(field, "a field name").split(":", -1)[0];
             if (!known.contains(String.valueOf(field))) {
                 report(user, Result.UNSUPPORTED, "unknown or malformed field " + name);

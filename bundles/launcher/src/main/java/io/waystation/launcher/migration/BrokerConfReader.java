@@ -44,7 +44,7 @@ record BrokerConfReader(ImportPlan plan) {
                             Result.MANUAL,
                             "was " + SettingText.bare(value) + "; " + advice.get());
         } else {
-            // The value is omitted: some of RocketMQ's keys hold credentials.
+            // Leave the value out of the report, because some RocketMQ settings hold credentials.
             plan.report().add(Kind.SETTING, key, Result.UNSUPPORTED, "no counterpart");
         }
     }

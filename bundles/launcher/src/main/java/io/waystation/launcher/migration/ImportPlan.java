@@ -18,7 +18,10 @@ final class ImportPlan {
     private final Set<String> serverNames = new HashSet<>();
     private final ImportReport report = new ImportReport();
 
-    /** Adds an item; of two definitions that differ, the first applies. */
+    /**
+     * Adds an item. If a different item of the same kind and name was added earlier, the earlier
+     * one is kept.
+     */
     void add(ImportItem item) {
         ImportItem first = items.putIfAbsent(new Key(item.kind(), item.name()), item);
         if (first != null && !first.matches(item)) {
@@ -30,7 +33,10 @@ final class ImportPlan {
         }
     }
 
-    /** Records the name of a cluster or broker, for which RocketMQ creates a topic of its own. */
+    /**
+     * Records the name of a RocketMQ cluster or broker. RocketMQ creates an internal topic with
+     * each such name.
+     */
     void addServerName(String name) {
         serverNames.add(name);
     }

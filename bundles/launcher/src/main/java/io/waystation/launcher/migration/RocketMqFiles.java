@@ -32,7 +32,7 @@ final class RocketMqFiles {
     static ImportPlan read(List<Path> paths) {
         ImportPlan plan = new ImportPlan();
         List<String> problems = new ArrayList<>();
-        // Topics come last: broker.conf identifies some of them as internal.
+        // Read the topics last, because broker.conf is needed to identify the internal ones.
         List<Path> files =
                 paths.stream()
                         .flatMap(path -> find(path).stream())
@@ -69,7 +69,8 @@ final class RocketMqFiles {
         if (!Files.isDirectory(path)) {
             return List.of(path);
         }
-        // A file whose existence cannot be determined is kept, so that reading it reports why.
+        // Keep a file whose existence cannot be determined, so that the attempt to read it reports
+        // the actual error.
         List<Path> found =
                 DIRECTORIES.stream()
                         .map(path::resolve)

@@ -27,8 +27,8 @@ record ClusterRestore(Home home) {
     }
 
     /**
-     * Restores the stores to a staging directory, then deletes the old data and moves them into
-     * place.
+     * Restores the stores to a staging directory, then deletes the old data and moves the restored
+     * stores into place.
      *
      * @param beforeStart the final step; the node cannot start until it has succeeded
      */

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lowers the priority (nice value) of the JIT compiler threads on Linux. They are busy for about 20
- * seconds after a start, and on a small machine would delay votes and responses of all its nodes.
+ * Lowers the priority of the JIT compiler threads on Linux by raising their nice value. They are
+ * busy for about 20 seconds after a start. On a small machine, they would otherwise delay the votes
+ * and responses of every node that runs there.
  */
 final class CompilerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);
@@ -33,8 +34,8 @@ final class CompilerThreads {
     private CompilerThreads() {}
 
     /**
-     * Lowers the priority of the running compiler threads. They start any later compiler threads,
-     * which inherit their nice value.
+     * Lowers the priority of the running compiler threads. Compiler threads that start later are
+     * created by these, and inherit their nice value.
      */
     static void lowerPriority() {
         try (Stream<Path> threads = Files.list(THREADS)) {

@@ -150,7 +150,7 @@ public final class Node {
         } catch (StartException e) {
             waitIfStopping();
             String.valueOf(e.getMessage()).lines().forEach(line -> LOG.error("{}", line));
-            // At this level the stack trace goes to the log file but not to the terminal.
+            // Log at INFO, so that the stack trace goes to the log file but not to the terminal.
             LOG.info("Failed to start", e);
             exitCode = ExitCode.FAILED;
             if (SettingsEditor.rollBack(home, String.valueOf(e.getMessage()))) {
@@ -201,8 +201,8 @@ public final class Node {
     }
 
     /**
-     * Shuts the node down asynchronously when the transport detects that it is a duplicate. The
-     * exit code keeps systemd from restarting it.
+     * Shuts the node down asynchronously, because another process is running under the same node
+     * id. The exit code prevents systemd from restarting it.
      */
     private void stopAsDuplicate(String reason) {
         if (!stopping) {
@@ -251,8 +251,8 @@ public final class Node {
     }
 
     /**
-     * Restarts the node asynchronously, because the calling bundle is stopped too. Threads that
-     * hang during shutdown end when the process image is replaced.
+     * Restarts the node on a separate thread, because the restart also stops the calling bundle.
+     * Threads that hang during shutdown are terminated when the new JVM replaces this one.
      */
     private void restart() {
         if (!stopping) {
@@ -288,8 +288,8 @@ public final class Node {
     private void stopOnSignal() {
         stopping = true;
         int code = stop();
-        // Halt explicitly, because the JVM would otherwise exit with 143, which scripts treat as a
-        // failure.
+        // Halt with an explicit exit code. After SIGTERM the JVM would otherwise exit with 143,
+        // which scripts treat as a failure.
         Runtime.getRuntime().halt(code);
     }
 

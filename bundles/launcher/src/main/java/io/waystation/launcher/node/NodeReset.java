@@ -20,10 +20,16 @@ import java.util.stream.IntStream;
  * repeated. Not thread-safe; the caller holds the node's lock.
  */
 public record NodeReset(Home home) {
-    /** The transport waits for an existing cluster while this file exists. */
+    /**
+     * The name of the marker file that makes the node wait to rejoin an existing cluster, instead
+     * of creating a new one.
+     */
     private static final String REJOINING = "rejoining";
 
-    /** The transport starts a new membership if this file exists. */
+    /**
+     * The name of the marker file that makes the node start as a new node, which may create a
+     * cluster.
+     */
     private static final String NEW_NODE = "new-node";
 
     private static final String CLUSTER_STATE = "cluster.properties";

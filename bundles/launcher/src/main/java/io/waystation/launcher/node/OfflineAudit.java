@@ -14,7 +14,10 @@ import java.util.Map;
  * lock.
  */
 final class OfflineAudit {
-    /** The file in the data directory that the node moves to its audit log after the next start. */
+    /**
+     * The name of the file in the data directory that holds pending audit records. The node moves
+     * them to its audit log after the next start.
+     */
     static final String SPOOL = "client-audit.jsonl";
 
     private OfflineAudit() {}

@@ -34,8 +34,9 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     private static final String MEMBERS = ".members";
 
     /**
-     * The default offset gap in a cluster, as after a site failover. It is assumed to exceed the
-     * number of messages written since the backup.
+     * The default distance between the end of a backup and the first new offset, in a cluster. A
+     * site failover skips the same distance. It is assumed to exceed the number of messages written
+     * since the backup, so that no offset is reused.
      */
     private static final long CLUSTER_OFFSET_GAP = 1L << 44;
 
@@ -49,9 +50,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Returns a restore that includes the groups that were created at run time. Each group keeps
-     * its members if the cluster has them all, and otherwise gets those of the first configured
-     * group. All nodes compute the same result.
+     * Returns a restore that also covers the groups that were created at run time, and are
+     * therefore not in {@code broker.groups}. Such a group keeps its members if all of them belong
+     * to the cluster. Otherwise it gets the members of the first configured group. All nodes
+     * compute the same result.
      *
      * @param configuration the backup's configuration document; may be empty
      */
@@ -140,7 +142,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                 .toList();
     }
 
-    /** Returns the groups to restore, each with whether this node has a replica of it. */
+    /** Maps the name of each group to restore to whether this node has a replica of it. */
     private Map<String, Boolean> configuredGroups() {
         Map<String, Boolean> groups = new TreeMap<>();
         for (String entry : (String[]) settings.value("broker.groups")) {
@@ -231,8 +233,8 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Marks the node as new. Without the marker, it would treat restored data as the data of an
-     * unfinalized upgrade.
+     * Writes the marker file that identifies a new node. Without it, the node would mistake the
+     * restored data for data of an earlier release whose upgrade has not been finalized.
      */
     private void markNew() throws IOException {
         DurableFiles.replace(home.data().resolve("new-node"), "");

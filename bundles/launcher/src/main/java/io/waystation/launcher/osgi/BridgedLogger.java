@@ -70,7 +70,8 @@ final class BridgedLogger implements InvocationHandler {
             accept(consumer, (Logger) proxy);
         } else if (ACTIVATION_FAILURE.matcher(String.valueOf(arguments[0])).find()
                 && isStarting.getAsBoolean()) {
-            // The launcher reports the cause in one line; the stack trace is for the log file only.
+            // Log an activation failure at INFO, so that its stack trace goes only to the log file.
+            // The launcher prints the cause separately, in one line.
             log(target.atInfo(), arguments);
         } else {
             log(target.atLevel(level), arguments);

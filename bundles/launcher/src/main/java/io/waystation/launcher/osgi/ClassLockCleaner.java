@@ -46,8 +46,8 @@ public final class ClassLockCleaner implements SynchronousBundleListener {
         try {
             Map<?, ?> locks = locks(loader);
             for (Object className : locks.keySet().toArray()) {
-                // loadClass waits for a definition in progress. Once the class is defined, its lock
-                // is safe to remove.
+                // If another thread is still defining the class, loadClass waits for it. After
+                // that, the lock is safe to remove.
                 loader.loadClass((String) className);
                 locks.remove(className);
             }

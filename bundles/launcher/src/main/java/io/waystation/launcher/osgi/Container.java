@@ -58,7 +58,8 @@ public final class Container {
     }
 
     /**
-     * Creates the framework and installs all bundles. Only the container's start level is started.
+     * Creates the framework and installs all bundles. Starts only the bundles up to {@link
+     * StartLevels#CONTAINER}.
      */
     public static Container boot(Installation installation, Home home, Build build) {
         deleteTree(home.container());
@@ -148,8 +149,8 @@ public final class Container {
     }
 
     /**
-     * Returns whether a bundle belongs to the installation and is not a plugin. The failure of such
-     * a bundle fails the node.
+     * Returns whether a bundle belongs to the installation and is not a plugin. If such a bundle
+     * fails to start, the node does not start.
      */
     public boolean isBuiltIn(long bundleId) {
         return installed.stream().anyMatch(bundle -> bundle.getBundleId() == bundleId);

@@ -16,9 +16,9 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 
 /**
- * A File Install artifact installer for the jars in {@code plugins/} that are not plugins. It
- * passes replacements of built-in bundles to {@link Replacements}, and logs invalid jars, which the
- * watcher would skip silently.
+ * Handles the jars in {@code plugins/} that are not plugins, as an artifact installer for Felix
+ * File Install (the plugin watcher). It passes replacements of built-in bundles to {@link
+ * Replacements}. It also logs invalid jars, which the watcher would skip silently.
  *
  * <p>It is a dynamic proxy because the installer interface is in the watcher's bundle and not on
  * the launcher's class path. Only the watcher's thread calls it.

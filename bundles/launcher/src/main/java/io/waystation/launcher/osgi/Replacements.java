@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Overrides the built-in name server and store bundles while a jar with the same symbolic name is
- * in {@code plugins/}. During a replacement, the node's broker groups hand over, pause and resume.
- * Not thread-safe.
+ * in {@code plugins/}. While a bundle is being replaced, the node's broker groups hand over their
+ * master role and pause. They resume afterwards. Not thread-safe.
  */
 final class Replacements {
 

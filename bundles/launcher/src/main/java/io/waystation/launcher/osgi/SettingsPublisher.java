@@ -48,7 +48,8 @@ public final class SettingsPublisher {
     }
 
     /**
-     * Publishes all settings, and those of plugins again whenever a plugin is installed or updated.
+     * Publishes all settings. The plugin settings are published again whenever a plugin is
+     * installed or updated.
      *
      * @param overrides the {@code -D} options of this run
      */

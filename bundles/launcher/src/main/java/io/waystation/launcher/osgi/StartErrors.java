@@ -22,7 +22,8 @@ final class StartErrors implements FrameworkListener {
 
     @Override
     public void frameworkEvent(FrameworkEvent event) {
-        // A missing service is only the consequence of a failure that Components reports.
+        // Ignore service factory errors. They result from a failed component, which the Components
+        // class reports with the real cause.
         boolean isConsequence =
                 event.getThrowable() instanceof ServiceException e
                         && e.getType() == ServiceException.FACTORY_ERROR;

@@ -20,7 +20,10 @@ public final class Terminal {
         return isAttached() ? ControlCharacters.escape(text) : text;
     }
 
-    /** Returns an unbuffered view of the output that passes no control sequence to a terminal. */
+    /**
+     * Returns an unbuffered writer that escapes control sequences if the output is a terminal.
+     * Otherwise returns {@code out} itself.
+     */
     public static PrintWriter guard(PrintWriter out) {
         return isAttached() ? new PrintWriter(new EscapingWriter(out), true) : out;
     }

@@ -1,4 +1,4 @@
-/** Reads text as people write it, and escapes untrusted text for logs and terminals. */
+/** Parses user-entered timestamps, and escapes untrusted text for logs and terminals. */
 @NullMarked
 package io.waystation.launcher.text;
 

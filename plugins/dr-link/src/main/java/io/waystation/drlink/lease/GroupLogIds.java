@@ -15,10 +15,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The witness's mapping from groups to log ids. Leases are per log, so a site without a copy needs
- * this mapping to distinguish a new group from one that the other site writes. Each group has a
- * one-line file {@code group-NAME} with the format version and the log id in hexadecimal.
- * Thread-safe; blocks.
+ * The witness's mapping from group names to log ids. Leases are granted per log id. A site that has
+ * no copy of a group uses this mapping to find out whether the group is new or is already written
+ * by the other site.
+ *
+ * <p>Each group has a one-line file {@code group-NAME} with the format version and the log id in
+ * hexadecimal. Thread-safe; blocks.
  */
 public record GroupLogIds(Path directory) {
     private static final Pattern LINE = Pattern.compile("1 (\\p{XDigit}{16})\n");

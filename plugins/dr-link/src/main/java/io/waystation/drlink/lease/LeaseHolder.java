@@ -27,7 +27,8 @@ public final class LeaseHolder {
      * Requests a lease that starts now. Does nothing once the witness or the mirror site has
      * revoked the epoch, so that a failover that has begun can complete.
      *
-     * @param granted called if the lease is granted and no later one has been
+     * @param granted called when the lease is granted, unless a later lease has already been
+     *     granted
      */
     public void renew(SiteEpoch epoch, long bytesLimit, Consumer<SiteAuthority.Permit> granted) {
         if (epoch.equals(ended)) {

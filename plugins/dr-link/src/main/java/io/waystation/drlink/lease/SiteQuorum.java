@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The voters on one primary's lease. Thread-safe and non-blocking.
+ * The voters that grant and revoke one primary's site lease. Thread-safe and non-blocking.
  *
  * @param mirrorNodes all nodes of the mirror site
  */
@@ -21,15 +21,19 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
         CompletableFuture<Vote> requestVote(Ballot ballot);
     }
 
-    /** Requests a lease, and reports the witness's and the mirror site's vote; either suffices. */
+    /**
+     * Requests a lease, and passes the witness's vote and the mirror site's vote to the consumer.
+     * The lease is granted if either accepts.
+     */
     void grant(Ballot ballot, Consumer<Vote> votes) {
         var unusedWitness = witness.requestVote(ballot).thenAccept(votes);
         var unusedMirror = majority(ballot).thenAccept(votes);
     }
 
     /**
-     * Revokes an epoch; the mirror may be promoted if the result is {@code ACCEPTED}. A probe comes
-     * first, so that losing only the link or only the witness revokes nothing.
+     * Revokes an epoch. The mirror may be promoted if the result is {@code ACCEPTED}. The voters
+     * are probed first, so that nothing is revoked if only the link between the sites or only the
+     * witness has failed.
      *
      * @param bytes see {@link Ballot#bytes}
      */

@@ -74,7 +74,8 @@ public final class SiteVoter {
             if (!current.isRevoked() && clockNs.getAsLong() - grantedNs < promiseNs) {
                 return Vote.LEASED;
             }
-            // A voter without a record may have lost its disk, and with it a higher limit.
+            // A voter without stored state may have lost its disk, and may have granted any limit
+            // before that. Assume the worst case.
             long granted = promise.epoch() == 0 ? Ballot.ANY_LOSS : current.bytesLimit();
             if (granted > ballot.bytes()) {
                 return Vote.LOSS_UNBOUNDED;

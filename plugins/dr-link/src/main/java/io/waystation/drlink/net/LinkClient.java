@@ -70,7 +70,8 @@ public final class LinkClient implements AutoCloseable {
             return response;
         } catch (IOException e) {
             sockets.discard(plain);
-            // The other connections to this node have most likely failed too.
+            // Discard the pooled connections to this node, because they have most likely failed
+            // too.
             for (Pooled other = idle.pollFirst(); other != null; other = idle.pollFirst()) {
                 sockets.discard(other.plain);
             }

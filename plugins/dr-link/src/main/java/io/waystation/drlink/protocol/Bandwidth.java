@@ -32,7 +32,8 @@ public final class Bandwidth {
 
     synchronized void charge(int bytes) {
         if (bytesPerSecond > 0) {
-            // Credit the time that the request itself took, up to one request interval.
+            // Deduct the time that the request itself took from the delay, but at most one request
+            // interval.
             long earliestNs = System.nanoTime() - TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
             paidUntilNs =
                     earliestNs

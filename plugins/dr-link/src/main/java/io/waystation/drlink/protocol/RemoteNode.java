@@ -45,7 +45,10 @@ public record RemoteNode(LinkClient client) {
                 .constant(Vote.class);
     }
 
-    /** Fetches the records after a point; the node waits briefly if there are none. */
+    /**
+     * Fetches the records that follow the given log position. If there are none, the node waits
+     * briefly for new ones (long poll).
+     */
     public LogSource.Read fetch(GroupName group, LogPoint after, Bandwidth bandwidth) {
         PacketReader response =
                 client.call(
@@ -59,7 +62,7 @@ public record RemoteNode(LinkClient client) {
         return LinkCodec.read(response);
     }
 
-    /** Returns whether the node's log has the record that ends at a point. */
+    /** Checks whether the node's log contains a record with the given end position and checksum. */
     public LogSource.Match match(GroupName group, LogPoint point) {
         return client.call(
                         out ->
@@ -69,7 +72,10 @@ public record RemoteNode(LinkClient client) {
                 .constant(LogSource.Match.class);
     }
 
-    /** Returns the lineage of the node's replica. */
+    /**
+     * Returns the {@link Lineage} of the node's replica, which lists the epochs in which its log
+     * was written.
+     */
     public Lineage lineage(GroupName group) {
         return Lineage.decode(call(Operation.LINEAGE, group, READ_TIMEOUT_MS).bytes());
     }

@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks a master's acknowledgement mode and the records that {@code async} acknowledges before
- * their commit. The mode can change while records are in flight, in which case the stricter of the
- * two modes applies to them. Confined to the group's executor.
+ * Tracks a master's acknowledgement mode. It also tracks the records that are acknowledged before
+ * they are committed, which happens under {@code async}. If the mode changes while records are in
+ * flight, the stricter of the two modes applies to them. Confined to the group's executor.
  */
 final class AckTracker {
     /** The proposed records that may be acknowledged before they are committed. */

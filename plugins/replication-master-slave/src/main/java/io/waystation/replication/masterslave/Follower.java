@@ -38,7 +38,7 @@ final class Follower {
     /** Starts or continues the log comparison of a session, in response to the slave's hello. */
     void startSession(long newSession, long newRegistration) {
         if (newRegistration != registration) {
-            // A restarted slave may have less than it acknowledged.
+            // The slave has restarted, and may have lost frames that it had acknowledged.
             durableIndex = 0;
         }
         session = newSession;

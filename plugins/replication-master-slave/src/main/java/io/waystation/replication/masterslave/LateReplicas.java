@@ -23,15 +23,18 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Handles, on a master, the replicas that its election did not consider. The master may have
- * started from an outdated disk, so it hands over to a replica that has all of its records and
- * more. Confined to the group's executor.
+ * Lets a new master check the replicas whose logs were not considered in its election. The master
+ * may have restarted from an outdated disk. If one of these replicas has all of the master's
+ * records and additional ones, the master hands over to it. Confined to the group's executor.
  */
 final class LateReplicas {
     /** How long a restarted master waits for connected replicas before it writes. */
     private static final long START_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long the master responds to a replica with offers before it falls back to probes. */
+    /**
+     * How long the master responds to a replica's {@link Hello} with a hand-over {@link Offer},
+     * before it falls back to a plain {@link Probe}.
+     */
     private static final long OFFER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long YIELD_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -48,14 +51,20 @@ final class LateReplicas {
      */
     private final Set<NodeId> uncompared = new TreeSet<>();
 
-    /** The in-sync replicas for which the election's wait timed out. */
+    /**
+     * The in-sync replicas that did not take part in the election, because the wait for them timed
+     * out.
+     */
     private final Set<NodeId> missing = new TreeSet<>();
 
     private final Map<NodeId, Offered> offers = new HashMap<>();
     private @Nullable Successor successor;
     private boolean hasRaisedAlarms;
 
-    /** The last offer to a replica, and the time of the first one to that incarnation. */
+    /**
+     * The latest hand-over offer to a replica, and the time at which that incarnation of the
+     * replica got its first offer.
+     */
     private record Offered(Offer offer, long registration, long firstNs) {}
 
     private record Successor(NodeId node, long registration, LogEnd common, long sinceNs) {}
@@ -74,7 +83,8 @@ final class LateReplicas {
 
     /** Announces this master to the other members. */
     void inviteAll() {
-        // The first election and an unclean election have already considered every log.
+        // This log cannot be stale after the first election or an unclean election, because those
+        // have already considered every log.
         boolean mayBeStale =
                 !log.isVerified()
                         && log.lastIndex() > 0
@@ -90,8 +100,8 @@ final class LateReplicas {
     }
 
     /**
-     * Returns whether the term's first frame must be delayed. A hand-over before that frame is
-     * written spares this replica a rebuild.
+     * Returns whether the term's first frame must be delayed. If this master hands over before it
+     * writes that frame, it does not have to be rebuilt afterwards.
      */
     boolean delaysStart() {
         return isYielding() || (!uncompared.isEmpty() && nowNs() - electedNs < START_DELAY_NS);
@@ -112,7 +122,8 @@ final class LateReplicas {
                 before != null && before.registration() == hello.registration()
                         ? before.firstNs()
                         : nowNs();
-        // An in-sync replica has no committed record that a verified master lacks.
+        // An in-sync replica cannot be ahead in committed records once this master's log is
+        // verified to be up to date.
         boolean mayBeAhead = !log.isVerified() || !inSync.contains(follower.node());
         boolean canDecode = context.environment().features().isEnabled(FeatureLevel.V3);
         Offer offer =
@@ -126,8 +137,8 @@ final class LateReplicas {
     }
 
     private @Nullable Offer offer(Hello hello, Probe probe) {
-        // Records of an earlier generation were discarded deliberately, so they do not justify a
-        // hand-over.
+        // Records of an earlier generation were discarded deliberately by an unclean election, so
+        // they do not justify a hand-over.
         if (hello.index() <= probe.index() || !term.hasSameGeneration(hello.indexTerm())) {
             return null;
         }

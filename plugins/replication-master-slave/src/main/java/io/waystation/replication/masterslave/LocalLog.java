@@ -28,7 +28,7 @@ final class LocalLog {
     private int truncations;
     private boolean isFsyncRequested;
 
-    /** The end of the log when this replica last started a term as master. */
+    /** The end of the log just before this replica last started a term as master. */
     private LogEnd beforeNewestTerm = LogEnd.EMPTY;
 
     /**
@@ -196,8 +196,8 @@ final class LocalLog {
             LogFrame frame = log.read(index);
             return frame != null ? frame.term() : index == 0 ? Term.NONE : null;
         } catch (StoreDamagedException e) {
-            // Use the cached term, so that a replica with the same log can follow a damaged master
-            // and then take over.
+            // The frame is damaged, but its term may be cached. Using the cached term lets a
+            // replica with the same log follow this master and then take over.
             if (index == beforeNewestTerm.index()) {
                 return beforeNewestTerm.term();
             }
@@ -213,7 +213,8 @@ final class LocalLog {
         LogBounds bounds = log.bounds();
         long low = bounds.firstIndex() - 1;
         long high = Math.min(limit, bounds.lastIndex());
-        // The limit is the usual result, and is tried first so that no older frame is read.
+        // Try the upper bound first. It is the usual result, in which case no older frame has to be
+        // read.
         for (long middle = high; low < high; middle = (low + high + 1) >>> 1) {
             Term middleTerm = termAt(middle);
             if (middleTerm == null || middleTerm.compareTo(term) <= 0) {

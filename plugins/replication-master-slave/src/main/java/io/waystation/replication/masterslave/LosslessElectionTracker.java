@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LosslessElectionTracker {
     /**
-     * The largest version difference between two observed decisions for which the proof holds. A
-     * larger one could hide a change to {@code async} and back.
+     * The largest version difference between two consecutively observed decisions for which an
+     * election counts as lossless. With a larger gap, the missed decisions could have changed the
+     * strategy to {@code async} and back.
      */
     private static final long VERSION_STEP_MAX = 2;
 

@@ -103,8 +103,8 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Writes the first frames of the term, unless that is done or must be delayed. Committing them
-     * also commits the existing log.
+     * Writes the first frames of the term, unless they are already written or must be delayed.
+     * Committing them also commits the existing log.
      */
     private void startTerm() {
         if (startIndex != NOT_STARTED || late.delaysStart()) {
@@ -145,8 +145,8 @@ final class MasterRole implements Role {
         // controller then raises the limit.
         if (record.endPosition() >= inSync.confirmed().reach().limit()
                 && !record.contains(EntryKind.HOLE)) {
-            // A controller that still recognizes this master raises the limit long before it is
-            // reached.
+            // Report this as a lost lease, because the controller raises the limit well in advance
+            // for as long as it recognizes this master.
             throw new WaystationException(Category.RETRY, noLeaseMessage());
         }
         long index = log.lastIndex() + 1;
@@ -195,8 +195,8 @@ final class MasterRole implements Role {
             try {
                 onHello(follower, hello);
             } catch (StoreDamagedException e) {
-                // Stop this master rather than remove in-sync replicas that could take over without
-                // loss.
+                // If this master's log is damaged before it starts serving, make the error fatal.
+                // Otherwise it would remove in-sync replicas that could take over without loss.
                 boolean stops =
                         !isActive && inSync.contains(from) && hello.index() >= log.appliedIndex();
                 throw stops
@@ -400,8 +400,8 @@ final class MasterRole implements Role {
 
     /**
      * Returns whether a slave must leave the in-sync set because it is disconnected or lagging. An
-     * active master without a lease removes no slave: it may be the partitioned node, and if it
-     * were the only in-sync replica, no other could be elected.
+     * active master without a lease removes no slave, because the master itself may be partitioned.
+     * If it became the only in-sync replica, no other replica could be elected.
      */
     private boolean shouldRemove(Follower follower) {
         boolean isOutOfSync = follower.isDisconnected() || follower.durableIndex() < lag.dueIndex();
@@ -485,9 +485,9 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Returns whether the position limit that the voters have reserved covers the end of this log,
-     * which bounds what can be lost with this master. The master is the first to learn of a new
-     * limit.
+     * Returns whether the end of this log is within the position limit that a majority of the
+     * controller's voters has confirmed. The voters use that limit to estimate the data loss if
+     * this master fails.
      */
     private boolean isWithinReservedLimit() {
         return context.ports().mastership().covers(term, log.bounds().endPosition());
@@ -498,8 +498,9 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Returns whether only the lease prevents this master from acknowledging writes after another
-     * has been elected.
+     * Returns whether an acknowledgement requires a valid lease. It does if no slave takes part in
+     * the acknowledgement, because nothing else would stop this master after another has been
+     * elected.
      */
     private boolean needsLease() {
         return acks.mode() == AckMode.MASTER_ONLY || isSoleReplica(inSync.requiredForCommit());
@@ -511,9 +512,9 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Returns whether writes must be refused for lack of a lease. That applies if the
-     * acknowledgement depends on the lease, and also if commits are stalled, because this master is
-     * then probably partitioned and clients should not wait for it.
+     * Returns whether writes must be refused because this master has no lease. They are refused if
+     * acknowledgements require the lease. They are also refused if commits are stalled, because
+     * this master is then probably partitioned and clients should not wait for it.
      */
     private boolean isFenced() {
         boolean isStuck = committedIndex < lag.dueIndex();

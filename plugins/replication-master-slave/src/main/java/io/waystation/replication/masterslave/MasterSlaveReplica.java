@@ -163,8 +163,8 @@ final class MasterSlaveReplica implements Replica {
             if (role instanceof MasterRole master && master.term().equals(latest.term())) {
                 master.applyDecision(latest);
             } else if (latest.term().compareTo(log.bounds().lastTerm()) < 0) {
-                // The controller has restarted from an outdated disk, and will hold another
-                // election.
+                // The decision's term is older than this log, so the controller has restarted from
+                // an outdated disk. Take no role until it holds another election.
                 switchRole(null);
             } else {
                 switchRole(
@@ -187,8 +187,8 @@ final class MasterSlaveReplica implements Replica {
             switchRole(null);
             return;
         }
-        // The registration can change: a late report from an earlier incarnation may have made this
-        // one register again.
+        // Read the registration from each decision, because it can change. A delayed report from an
+        // earlier incarnation of this replica can force it to register again.
         long registration = latest.registration(context.node());
         SlaveRole next =
                 new SlaveRole(

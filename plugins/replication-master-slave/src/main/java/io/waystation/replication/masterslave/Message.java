@@ -48,7 +48,7 @@ sealed interface Message {
     record Invite(Term term, long session) implements Message {}
 
     /**
-     * Proposes a point at which the two logs may match.
+     * Sent by a slave to propose an index at which its log may match the master's.
      *
      * @param registration identifies the slave's incarnation at the controller
      * @param index the highest index of the slave's log that can still match
@@ -72,12 +72,13 @@ sealed interface Message {
     }
 
     /**
-     * A probe, and an offer to hand over to a slave that has all of the master's records and more.
+     * A {@link Probe} that also offers the master role to the slave, provided that the slave has
+     * all of the master's records and additional ones.
      *
      * @param position the end of the master's last record, which is at or before the probed index
-     * @param crc the checksum of that record; 0 without one
-     * @param isStarted whether the master has written frames after the probed index; it then needs
-     *     a rebuild, so only committed records justify the hand-over
+     * @param crc the checksum of that record; 0 if there is none
+     * @param isStarted whether the master has written frames after the probed index. It would then
+     *     need a rebuild after the hand-over, so only committed records justify one
      */
     record Offer(Probe probe, long position, int crc, boolean isStarted) implements Message {
         @Override

@@ -52,8 +52,9 @@ final class TermStart {
     }
 
     /**
-     * Returns whether a log that ends in term {@code last} was written by the master directly
-     * before term {@code now}, and so contains nothing that this previous master lacked.
+     * Returns whether term {@code last} directly precedes term {@code now}. A log that ends in that
+     * term was written by the previous master, and so contains nothing that the previous master
+     * lacked.
      */
     private static boolean isFromPreviousMaster(Term last, Term now) {
         // Term numbers restart at a change of strategy, and an unclean election increments the
@@ -63,8 +64,8 @@ final class TermStart {
 
     /**
      * Returns whether this is the first election after {@code cluster recover} and the log reaches
-     * the term of the last known master. Only such a strategy epoch starts with a term but without
-     * a frame.
+     * the term of the last known master. A recovery is recognized by a strategy epoch that starts
+     * at index 0 but has a start term.
      */
     private static boolean isCompleteAfterRecovery(Term last, GroupDecision election) {
         Era epoch = election.era();
@@ -75,9 +76,9 @@ final class TermStart {
     }
 
     /**
-     * Quarantines and truncates the frames that are not known to be committed. A later master,
-     * which has been lost, may have written other records at those positions, and consumers may
-     * have seen them.
+     * Quarantines and truncates the frames that are not known to be committed. A later master may
+     * have written other records at those positions before it was lost, and consumers may have seen
+     * those records.
      */
     private static void quarantineUncommittedTail(ReplicaContext context, LocalLog log, Term term) {
         long applied = log.appliedIndex();

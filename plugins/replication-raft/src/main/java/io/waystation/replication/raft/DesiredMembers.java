@@ -36,7 +36,9 @@ final class DesiredMembers {
         drained = drainedNow;
     }
 
-    /** Returns whether a node should lead only if no other can. */
+    /**
+     * Returns whether a node is drained, which means that it should lead only if no other node can.
+     */
     boolean isDrained(NodeId node) {
         return drained.contains(node);
     }

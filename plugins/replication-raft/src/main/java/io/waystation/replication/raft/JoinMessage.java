@@ -24,7 +24,10 @@ record JoinMessage(Kind kind, Term baseTerm, int number) {
     enum Kind {
         /** The sender has no Raft state, and queries whether the group has been formed. */
         QUERY(1),
-        /** The response of a replica that has not voted yet either. */
+        /**
+         * The response of a replica that has never voted, and so has no evidence that the group has
+         * been formed.
+         */
         NOT_FORMED(2),
         /** The response of a replica whose group has been formed. */
         FORMED(3),

@@ -8,9 +8,9 @@ import java.util.TreeSet;
 
 /**
  * Decides how a replica without Raft state on its disk enters its group. If all other replicas are
- * also new, they found the group together. If any other has already voted, this replica may have
- * lost its disk, and with it its votes and acknowledgements. Its old identity must then never count
- * again, so it joins as a new member.
+ * also new, they create the group together. If any other has already voted, this replica may have
+ * lost its disk, including its votes and acknowledged records. It then joins as a new member, so
+ * that its old identity never counts towards a majority again.
  */
 final class JoinProcedure {
     private final Set<NodeId> awaited;
@@ -37,7 +37,8 @@ final class JoinProcedure {
             case QUERY, NOT_FORMED -> awaited.remove(from);
             case FORMED -> isGroupFormed = true;
             case ANNOUNCE_MEMBER -> {
-                // The sender may be a founder that has just started, so this proves nothing.
+                // An announcement does not prove that the group has been formed, because the sender
+                // may be a founding member that has just started.
             }
         }
     }

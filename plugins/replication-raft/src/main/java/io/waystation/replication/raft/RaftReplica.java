@@ -104,7 +104,8 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         if (known.isPresent()) {
             open(known.getAsInt());
         } else if (!strategyEpoch.isFirst()) {
-            // The group starts on a log that another strategy has written.
+            // The strategy has changed to raft, so the Raft group starts on a log that another
+            // strategy has written.
             open(strategyEpoch.isFounder() ? 0 : newMemberNumber());
         }
         context.ports().mastership().takeOrders(this);
@@ -265,7 +266,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
         missing = now;
     }
 
-    // The methods below serve the controller.
+    // The methods below are called by the controller.
 
     @Override
     public Set<NodeId> members() {

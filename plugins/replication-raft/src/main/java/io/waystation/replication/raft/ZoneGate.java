@@ -31,8 +31,8 @@ import java.util.function.LongFunction;
  */
 final class ZoneGate {
     /**
-     * The interval for polling the followers' progress, which SOFAJRaft does not report beyond the
-     * majority.
+     * The interval for polling the followers' progress. Polling is needed because SOFAJRaft only
+     * reports when a majority has a record.
      */
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -102,8 +102,8 @@ final class ZoneGate {
         if (policy.minZones() == 1 || policy.belowMinZones() == BelowMinimum.DEGRADE) {
             return;
         }
-        // This check also protects retried sends, because a previous leader's records were released
-        // without a zone check.
+        // Check the zones of the records that are already committed. This also protects retried
+        // sends, because the records of a previous leader are committed without a zone check.
         Commit released = released();
         boolean isMet = policy.isMetBy(holders.apply(released.index()));
         update(released, isMet);

@@ -36,7 +36,8 @@ final class MessageExport implements DownloadHandler {
             try {
                 source.accept(message -> writeLine(out, message));
             } catch (ManagementException e) {
-                // The status has been sent, so the file itself must say that it is incomplete.
+                // The HTTP status has already been sent, so report the failure in the last line of
+                // the file.
                 writeLine(out, Map.of("error", "The export is incomplete: " + e.getMessage()));
             }
         } catch (UncheckedIOException e) {

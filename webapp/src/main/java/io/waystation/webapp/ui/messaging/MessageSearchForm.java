@@ -106,7 +106,8 @@ final class MessageSearchForm extends Div {
         topic.setInvalid(topic().isEmpty());
         text.setInvalid(!isScan() && text().isEmpty());
         offset.setInvalid(!offsetDigits().matches("\\d{0,18}"));
-        // An incomplete time has no value, and the field has marked itself as invalid.
+        // Validate the end time only if it has a value. An incomplete time has none, and this must
+        // not clear the error that the field shows for it.
         if (!to.isEmpty()) {
             to.setInvalid(to.epochMs() <= from.epochMs());
         }

@@ -26,8 +26,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The message count and rate columns of a grid. All rows start with sampled values, by which the
- * grid can sort; the visible rows are then polled every ten seconds.
+ * The message count and rate columns of a grid. Every row initially shows sampled values, so that
+ * the grid can sort all rows. After that, only the visible rows are refreshed, every ten seconds.
  *
  * @param <T> the row type
  */
@@ -42,7 +42,7 @@ final class TrafficColumns<T> implements DataGenerator<T> {
     private final transient Map<String, T> visible = new ConcurrentHashMap<>();
     private final transient Map<String, Load> loads = new HashMap<>();
 
-    // Only the ticker task uses the next two fields.
+    // Only the periodic refresh task uses the next two fields.
     private transient Set<String> polled = Set.of();
     private long polledNs;
 

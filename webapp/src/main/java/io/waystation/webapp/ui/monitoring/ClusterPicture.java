@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The topology: zones, their nodes, each node's replicas with their lag, and links to other sites.
+ * A diagram of the cluster: its zones, their nodes, each node's replicas with their lag, and the
+ * links to other sites.
  */
 final class ClusterPicture extends Div {
     private static final long serialVersionUID = 1;
@@ -38,7 +39,10 @@ final class ClusterPicture extends Div {
         sites.setWidthFull();
     }
 
-    /** Redraws only when the structure changes, because a click on a replaced link is lost. */
+    /**
+     * Updates the diagram. It is redrawn only if its structure has changed, because a click on a
+     * link is lost if the link is replaced at the same time.
+     */
     void show(List<Node> nodes, List<BrokerGroup> groups, List<Sites.Link> links) {
         List<Card> cards =
                 nodes.stream().map(node -> new Card(node, chips(node.id(), groups))).toList();

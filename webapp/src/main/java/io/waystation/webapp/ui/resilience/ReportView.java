@@ -11,7 +11,10 @@ import io.waystation.management.resilience.Finding;
 import io.waystation.management.resilience.ResilienceReport;
 import io.waystation.webapp.ui.Status;
 
-/** Shows the two verdicts and the findings of a resilience check. */
+/**
+ * Shows the result of a resilience check: whether the cluster survives the loss of a node and of a
+ * zone, and the findings.
+ */
 final class ReportView extends Details {
     private static final long serialVersionUID = 1;
 

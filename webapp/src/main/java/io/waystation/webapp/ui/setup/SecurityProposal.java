@@ -14,7 +14,10 @@ import io.waystation.spi.tls.TlsPolicy;
 import java.util.Map;
 import java.util.UUID;
 
-/** Proposes TLS and access control when the wizard opens a node to the network. */
+/**
+ * Recommends enabling TLS and access control when the setup wizard makes a node reachable from the
+ * network.
+ */
 final class SecurityProposal extends VerticalLayout {
     private static final long serialVersionUID = 1;
     private static final ClientUser FIRST_USER =

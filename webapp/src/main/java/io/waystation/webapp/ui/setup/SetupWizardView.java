@@ -135,7 +135,7 @@ public final class SetupWizardView extends ConsoleView {
         return step == steps.size() - 1 && changes.isVisible();
     }
 
-    /** Advances, or returns to the step whose field was rejected. */
+    /** Advances to the next step. If a field is rejected, returns to the step that contains it. */
     private void next() {
         try {
             advance();

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Both sites with their zones and nodes, and between them each group's direction and lag. */
+/**
+ * A diagram of both sites with their zones and nodes. It shows each group's replication direction
+ * and lag between them.
+ */
 final class SitesPicture extends Div {
     private static final long serialVersionUID = 1;
     private static final String WITNESS = "witness";

@@ -104,7 +104,10 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
                                 getTranslation("sites." + id + "Done")));
     }
 
-    /** Promotes the mirror, unless only the other site still has a master of the group. */
+    /**
+     * Asks for confirmation and then fails the group over to the mirror site. If only the other
+     * site still has a master of the group, that site is promoted instead.
+     */
     private void failOver(Sites.Link link) {
         Sites sites = operator().sites();
         List<String> running =

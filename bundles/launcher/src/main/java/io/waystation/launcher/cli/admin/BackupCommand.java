@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
+/** The {@code waystation backup} command and its subcommands. */
 @Command(
         name = "backup",
         description = "Creates, verifies and restores backups of broker groups.",

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
+/** The {@code waystation broker-group} command and its subcommands. */
 @Command(
         name = "broker-group",
         description = "Manages broker groups, their masters and their replicas.",
@@ -174,7 +175,8 @@ public final class BrokerGroupCommand extends CommandGroup {
             private boolean isDryRun;
 
             @Option(names = "--yes", description = "Accepts the loss of messages.")
-            @SuppressWarnings("UnusedVariable") // Picocli only requires its presence.
+            @SuppressWarnings("UnusedVariable") // The value is never read; picocli only checks that
+            // the option was given.
             private boolean yes;
         }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+/** The {@code waystation client-user} command and its subcommands. */
 @Command(
         name = "client-user",
         description = {

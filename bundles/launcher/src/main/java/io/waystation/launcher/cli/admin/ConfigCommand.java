@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
+/** The {@code waystation config} command and its subcommands. */
 @Command(
         name = "config",
         description = "Shows, changes and rolls back the cluster's configuration document.",

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 
+/** The {@code waystation dr} command and its subcommands. */
 @Command(
         name = "dr",
         description = "Shows the link between two sites, and moves the primary role between them.",

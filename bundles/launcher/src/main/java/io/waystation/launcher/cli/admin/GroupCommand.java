@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 
+/** The {@code waystation group} command and its subcommands. */
 @Command(
         name = "group",
         description = "Manages consumer groups and their offsets.",
@@ -124,8 +125,8 @@ public final class GroupCommand extends CommandGroup {
         @Override
         public void run(Waystation client) {
             long timeMs = timeMs();
-            // This is only a warning, because offsets may be set before a group's first consumer
-            // starts.
+            // An unknown group causes only a warning, because offsets may be set before the group's
+            // first consumer starts.
             if (!client.admin().groups().containsKey(group)) {
                 warn(
                         "group "

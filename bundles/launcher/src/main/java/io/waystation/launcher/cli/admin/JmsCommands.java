@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Map;
 
+/** The {@code waystation jms} command and its subcommands. */
 @Command(
         name = "jms",
         description = "Manages JMS queues, topics, subscriptions and in-doubt transactions.",

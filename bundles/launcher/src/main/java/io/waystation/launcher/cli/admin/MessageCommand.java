@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 
 import java.time.Instant;
 
+/** The {@code waystation message} command and its subcommands. */
 @Command(
         name = "message",
         description = "Shows, finds and recalls individual messages.",

@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Map;
 
+/** The {@code waystation node} command and its subcommands. */
 @Command(
         name = "node",
         description = "Manages the nodes of the cluster.",

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+/** The {@code waystation quarantine} command and its subcommands. */
 @Command(
         name = "quarantine",
         description =
@@ -118,7 +119,8 @@ public final class QuarantineCommand extends CommandGroup {
                         messages += write(page, writer);
                     }
                 }
-                // The operator may delete the quarantined messages right after the export.
+                // Fsync the export, because the operator may delete the quarantined messages right
+                // afterwards.
                 DurableFiles.fsync(part);
                 DurableFiles.move(part, target);
                 printResult(target, messages);

@@ -40,8 +40,8 @@ public final class ReceiveCommand extends ClusterCommand {
     private static final long ROUND_MS = 400;
 
     /**
-     * How long closing the consumer waits for the listener, which blocks on any message beyond
-     * {@code --count}.
+     * How long to wait for the message listener when the consumer is closed. The listener blocks if
+     * it receives more messages than {@code --count}.
      */
     private static final int CLOSE_TIMEOUT_MS = 200;
 
@@ -148,8 +148,9 @@ public final class ReceiveCommand extends ClusterCommand {
                         options,
                         message -> {
                             if (remaining.getCount() == 0) {
-                                // Block until the consumer closes, so that this unprinted message
-                                // stays unconsumed for the next member.
+                                // Enough messages have been printed. Block until the consumer
+                                // closes, so that this message is not acknowledged and the group
+                                // receives it again.
                                 new CountDownLatch(1).await();
                             }
                             print(message);

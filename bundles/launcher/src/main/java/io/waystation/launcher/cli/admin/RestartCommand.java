@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
+/** The {@code waystation node restart} command. */
 @Command(
         name = "restart",
         description = {

@@ -42,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+/** The {@code waystation backup restore} command. */
 @Command(
         name = "restore",
         description = {

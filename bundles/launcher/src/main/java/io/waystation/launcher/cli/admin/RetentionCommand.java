@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Map;
 
+/** The {@code waystation retention} command and its subcommands. */
 @Command(
         name = "retention",
         description =

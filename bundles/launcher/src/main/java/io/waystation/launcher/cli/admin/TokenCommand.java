@@ -12,6 +12,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Map;
 
+/** The {@code waystation token} command and its subcommands. */
 @Command(
         name = "token",
         description = {

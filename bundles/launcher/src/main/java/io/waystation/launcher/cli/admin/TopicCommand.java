@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
+/** The {@code waystation topic} command and its subcommands. */
 @Command(
         name = "topic",
         description = "Manages topics.",

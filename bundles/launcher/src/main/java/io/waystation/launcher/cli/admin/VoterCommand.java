@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 import java.util.List;
 import java.util.Map;
 
+/** The {@code waystation voter} command and its subcommands. */
 @Command(
         name = "voter",
         description = "Manages the voters of the controller, which elects masters.",

@@ -149,7 +149,8 @@ public final class DrillCommand extends LocalClusterCommand.BaseCommand {
     private Map<String, String> nodeSettings() {
         Map<String, String> all = new HashMap<>(settings.overrides());
         if (selectedFaults().contains(Fault.KILL_ZONE)) {
-            // A witness has no vote in a Raft group, so the raft strategy needs three full zones.
+            // The raft strategy needs replicas in three zones, because a witness node, which stores
+            // no messages, has no vote in a Raft group.
             all.putIfAbsent(
                     ClusterPlan.ZONES,
                     strategy.equals("raft") ? "east,west,north" : "east,west,witness");

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
+/** The {@code waystation local-cluster} command and its subcommands. */
 @Command(
         name = "local-cluster",
         description = {

@@ -30,7 +30,7 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Collects diagnostics from a fixed list of sources. JVM crash reports are left out because they
- * contain the environment and memory. Not thread-safe.
+ * contain environment variables and memory contents. Not thread-safe.
  */
 final class SupportBundle {
     private static final int FILE_BYTES_MAX = 4 << 20;

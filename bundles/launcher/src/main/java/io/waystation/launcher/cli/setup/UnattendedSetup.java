@@ -103,7 +103,8 @@ final class UnattendedSetup {
     }
 
     /**
-     * Returns the settings that would change; null for a cluster member that matches the request.
+     * Returns the settings that the request would change. Returns null if the node already belongs
+     * to a cluster and its settings match the request.
      */
     private static @Nullable JsonNode preview(ApiClient client, Map<String, String> request) {
         JsonNode current = client.get(PATH);
