@@ -34,7 +34,8 @@ public final class WaystationObjectFactory implements ObjectFactory {
             return null;
         }
         Reference reference = (Reference) object;
-        // The type may be one of our classes or the JMS interface that it implements.
+        // The reference may name a Waystation class or the JMS interface that the class implements,
+        // so only the suffix is compared.
         String type = reference.getClassName();
         if (type.endsWith("ConnectionFactory")) {
             WaystationConnectionFactory factory =

@@ -32,7 +32,7 @@ import javax.naming.NameNotFoundException;
 import javax.naming.Referenceable;
 import javax.naming.spi.NamingManager;
 
-@SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The context is in memory.
+@SuppressWarnings({"BanJNDI", "JdkObsolete"}) // JNDI lookups only read an in-memory context.
 class AdministeredObjectsTest {
     private static Context context(String file) throws Exception {
         Properties properties = new Properties();

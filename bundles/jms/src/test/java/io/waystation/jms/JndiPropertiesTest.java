@@ -15,7 +15,7 @@ import javax.jms.Queue;
 import javax.naming.ConfigurationException;
 import javax.naming.Context;
 
-@SuppressWarnings("BanJNDI") // The context is in memory.
+@SuppressWarnings("BanJNDI") // These JNDI lookups are safe, because the context is in memory.
 class JndiPropertiesTest {
     @ParameterizedTest
     @CsvSource({

@@ -120,8 +120,7 @@ final class BrokerFailureDetector {
         probeOverdue();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A failed probe completes normally, with its
-    // result.
+    @SuppressWarnings("FutureReturnValueIgnored") // The probe's future never fails.
     private void probeOverdue() {
         for (MonitoredBroker broker : selectOverdue()) {
             probe(broker.route.address()).thenAccept(result -> onProbeResult(broker, result));

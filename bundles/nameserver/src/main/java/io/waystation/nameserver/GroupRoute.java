@@ -49,8 +49,9 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
 
     /**
      * Returns the addresses that clients may use, by broker id. A master of an older term is
-     * omitted: it has been deposed and has not yet published its new role. If two replicas have the
-     * same id, the higher term wins, then the node name, so that the result is deterministic.
+     * omitted, because it has been replaced and has not yet published its new role. If two replicas
+     * have the same id, the one with the higher term is used. The node name breaks ties, so that
+     * the result is deterministic.
      */
     NavigableMap<Long, String> addresses() {
         NavigableMap<Long, BrokerRoute> chosen = new TreeMap<>();

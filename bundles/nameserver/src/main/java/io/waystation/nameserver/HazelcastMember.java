@@ -56,8 +56,8 @@ final class HazelcastMember {
                     Map.entry("hazelcast.shutdownhook.enabled", "false"),
                     Map.entry("hazelcast.logging.type", "slf4j"),
                     Map.entry("hazelcast.socket.bind.any", "false"),
-                    // Outgoing connections would bind the advertised address, which may not be
-                    // local.
+                    // Otherwise outgoing connections would bind to the advertised address, which
+                    // may not be a local address.
                     Map.entry("hazelcast.socket.client.bind", "false"),
                     Map.entry("hazelcast.heartbeat.interval.seconds", "1"),
                     Map.entry("hazelcast.max.no.heartbeat.seconds", "" + HEARTBEAT_TIMEOUT_S),
@@ -134,8 +134,9 @@ final class HazelcastMember {
 
     /**
      * Restricts Java deserialization to Hazelcast's own classes and the classes that its exceptions
-     * contain. Routes are sent as byte arrays and need none. The exceptions must be allowed,
-     * because a member that cannot deserialize a rejection keeps waiting for a response.
+     * contain. Routes are sent as byte arrays, so they do not use Java deserialization. The
+     * exceptions must be allowed, because a member that cannot deserialize a rejection keeps
+     * waiting for a response.
      */
     static void restrictSerialization(SerializationConfig serialization) {
         JavaSerializationFilterConfig filter =
@@ -143,8 +144,8 @@ final class HazelcastMember {
         filter.getWhitelist()
                 .addPrefixes("com.hazelcast.")
                 .addClasses(EXCEPTION_CLASSES)
-                // These represent an empty list of suppressed exceptions, before and after
-                // deserialization.
+                // An exception's empty list of suppressed exceptions uses these classes, in its
+                // serialized and its deserialized form.
                 .addClasses("java.util.CollSer", "java.util.Collections$EmptyList");
         serialization.setJavaSerializationFilterConfig(filter);
         serialization.setEnableCompression(false);
@@ -162,8 +163,8 @@ final class HazelcastMember {
         }
 
         /**
-         * Hazelcast calls the joiner for addresses at the start and in each search for other
-         * partitions.
+         * Creates a joiner that always reads the current member list. Hazelcast queries it at
+         * startup and whenever it searches for a split cluster to merge with.
          */
         @Override
         public Joiner createJoiner(Node node) {

@@ -83,7 +83,8 @@ final class LocalRoutes {
     }
 
     /**
-     * Gives each present replica a new sequence number, so that it is sent again as a heartbeat.
+     * Gives the entry of each running replica a new sequence number, so that the entry is sent
+     * again and serves as a heartbeat.
      */
     synchronized void heartbeat() {
         for (LocalGroup group : groups.values()) {
@@ -97,8 +98,8 @@ final class LocalRoutes {
 
     /**
      * Returns the current value of each entry that changed after the given sequence number. A
-     * group's replica follows its topics, so that a receiver has the topics before it sees the
-     * replica.
+     * group's topic entries come before its replica entry, so that a receiver has the topics before
+     * it sees the replica.
      */
     synchronized List<SharedEntry> changedSince(long number) {
         List<SharedEntry> changed = new ArrayList<>();
@@ -117,7 +118,10 @@ final class LocalRoutes {
         return sequence;
     }
 
-    /** Returns whether the term starts a new mastership, whose first call publishes all topics. */
+    /**
+     * Returns whether the term is higher than that of the group's recorded topics. If so, the
+     * caller is a new master, and its first update contains all topics of the group.
+     */
     synchronized boolean isNewTerm(GroupName name, Term term) {
         return term.compareTo(group(name).topicsTerm) > 0;
     }

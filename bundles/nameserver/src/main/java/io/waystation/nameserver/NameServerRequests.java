@@ -90,8 +90,8 @@ final class NameServerRequests {
 
     private void route(RemotingChannel channel, RemotingCommand request) throws Exception {
         if (routes.isIsolated()) {
-            // Close the connection, because a RocketMQ client switches name servers only when it
-            // loses it.
+            // Close the connection to make the client try another name server. A RocketMQ client
+            // switches only when its connection is lost.
             channel.close();
             return;
         }
@@ -108,8 +108,8 @@ final class NameServerRequests {
     }
 
     private byte[] routeBody(RemotingCommand request, String topic, String zone) {
-        // Waystation's client sets the watch field. It would mistake a broker group's route for an
-        // existing topic.
+        // Only Waystation's own client sets the watch field. Give it routes of real topics only,
+        // because it would mistake the route of a broker group name for an existing topic.
         byte[] body =
                 request.has(RouteRequestHeader.WATCH)
                         ? routes.route(topic, zone)
@@ -121,8 +121,8 @@ final class NameServerRequests {
     }
 
     /**
-     * Runs a handler on the configuration writer, because a change waits for an fsync, which must
-     * not block an I/O thread.
+     * Wraps a handler so that it runs on the configuration writer thread. A configuration change
+     * waits for an fsync, which must not block an I/O thread.
      */
     private RequestHandler onConfigWriter(Responder responder) {
         return (channel, request) -> {

@@ -14,7 +14,10 @@ import io.waystation.wire.net.TlsOptions;
 
 import java.util.Set;
 
-/** TLS and access control of a name server. Routes stay public: some clients never sign lookups. */
+/**
+ * The TLS and access control of a name server. Route lookups need no authentication, because some
+ * clients never sign them.
+ */
 record PortSecurity(NodeTls tls, ClientAccess access) {
     static final PortSecurity NONE = new PortSecurity(NodeTls.disabled(), () -> AccessRules.NONE);
 
@@ -32,7 +35,10 @@ record PortSecurity(NodeTls tls, ClientAccess access) {
                 .tls(TlsOptions.dynamic(tls::isEnabled, tls::isEnforced, tls::context));
     }
 
-    /** While access control is on, passes on a change only if an administrator signed it. */
+    /**
+     * Wraps a handler with an authorization check. While access control is enabled, a request that
+     * changes state is rejected unless an administrator signed it.
+     */
     RequestHandler guard(RequestHandler requests) {
         return (channel, request) -> {
             AccessRules rules = access.rules();

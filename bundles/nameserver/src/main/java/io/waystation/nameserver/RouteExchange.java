@@ -54,8 +54,8 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private static final int TICKS_PER_CLIENT_DISCONNECT = 30;
 
     /**
-     * The number of ticks on which all entries are resent after a member joins, because the new
-     * member may not be listening yet.
+     * How many times all entries are resent, once a second, after a member joins. One send is not
+     * enough, because the new member may not be listening yet.
      */
     private static final int RESEND_TICKS = 5;
 
@@ -91,8 +91,7 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
      * @param table the table from which this name server serves routes
      * @param failureDetector is notified of the received broker heartbeats and shutdowns
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // The periodic task ends when the executor shuts
-    // down.
+    @SuppressWarnings("FutureReturnValueIgnored") // Executor shutdown cancels the periodic task.
     RouteExchange(RouteTable table, MemberOptions options, BrokerFailureDetector failureDetector) {
         this.table = table;
         this.node = options.node();
@@ -112,9 +111,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     /**
-     * Waits until every other member has sent its entries, as each does when a member joins, so
-     * that this name server does not start with incomplete routes. Waits at most five seconds,
-     * because a member may have no entries.
+     * Waits until every other member has sent its entries, so that this name server does not start
+     * with incomplete routes. Members send them whenever a new member joins. The wait is limited to
+     * five seconds, because a member may have no entries.
      */
     void awaitInitialSync() {
         Set<NodeId> others =

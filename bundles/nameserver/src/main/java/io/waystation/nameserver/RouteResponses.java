@@ -77,8 +77,9 @@ final class RouteResponses {
     }
 
     /**
-     * Like {@link #route}, but the name of a cluster or broker group also has a route, without
-     * readable queues: {@code createTopic} of RocketMQ's clients finds its brokers that way.
+     * Returns a route like {@link #route}, but also accepts the name of a cluster or broker group.
+     * The route for such a name lists its brokers and has no readable queues. RocketMQ clients use
+     * it in {@code createTopic} to find the brokers.
      */
     byte[] routeOfTopicOrBrokers(String name, String zone) {
         if (name.equals(Names.AUTO_CREATE_TOPIC)) {
@@ -97,7 +98,8 @@ final class RouteResponses {
         if (named.isEmpty()) {
             return route(name, zone);
         }
-        // A first send can still create a topic of this name.
+        // If automatic topic creation is enabled, make the route writable, so that a send can still
+        // create a topic with this name.
         boolean isWritable = !table.allQueues(Names.AUTO_CREATE_TOPIC).isEmpty();
         TopicRoute route =
                 new TopicRoute(name, 1, 1, QueueData.PERM_INHERIT | QueueData.PERM_WRITE, 0);
@@ -282,7 +284,10 @@ final class RouteResponses {
                 : all;
     }
 
-    /** Returns whether another site may have taken over without this name server knowing. */
+    /**
+     * Returns whether this node's site is isolated. If so, another site may have taken over, and
+     * these routes may be stale.
+     */
     boolean isIsolated() {
         return table.isIsolated();
     }

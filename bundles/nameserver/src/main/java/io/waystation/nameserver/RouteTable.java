@@ -170,8 +170,8 @@ final class RouteTable implements RouteRegistry {
      */
     NavigableMap<String, NavigableMap<GroupName, TopicRoute>> topics() {
         NavigableMap<String, NavigableMap<GroupName, TopicRoute>> listed = new TreeMap<>(topics);
-        // The JMS home topic exists only as a route. Tools that visit every topic would not find it
-        // on the broker.
+        // Hide the topic through which JMS clients find their broker. It exists only as a route, so
+        // tools that query every listed topic would not find it on the broker.
         listed.remove(JmsProtocol.HOME_TOPIC);
         return listed;
     }

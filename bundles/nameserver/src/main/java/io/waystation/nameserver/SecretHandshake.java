@@ -16,10 +16,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Authenticates both ends of a new connection between members with the cluster secret, before
- * Hazelcast reads from it. Each end sends a random challenge and responds with an HMAC over its
- * side and both challenges. Each read blocks for at most {@link #TIMEOUT_MS}. The stream that
- * follows is neither encrypted nor signed.
+ * Authenticates both ends of a new connection between Hazelcast members with the cluster secret,
+ * before Hazelcast reads from it. Each end sends a random challenge. It then responds with an HMAC
+ * over its role (initiator or acceptor) and both challenges. Each read blocks for at most {@link
+ * #TIMEOUT_MS}. The stream that follows is neither encrypted nor signed.
  */
 final class SecretHandshake implements MemberSocketInterceptor {
     private static final int TIMEOUT_MS = 5_000;
@@ -43,7 +43,7 @@ final class SecretHandshake implements MemberSocketInterceptor {
 
     @Override
     public void init(Properties properties) {
-        // The constructor has already received the configuration.
+        // There is nothing to initialize, because the constructor receives the secret.
     }
 
     @Override

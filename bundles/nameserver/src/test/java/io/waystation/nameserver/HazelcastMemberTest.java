@@ -25,7 +25,10 @@ class HazelcastMemberTest {
         return new DefaultSerializationServiceBuilder().setConfig(config).build();
     }
 
-    /** A member that cannot deserialize the reason for a rejection would wait for minutes. */
+    /**
+     * Checks that Hazelcast's exceptions pass the deserialization filter. Otherwise a rejected
+     * member would wait for minutes.
+     */
     @Test
     void deserializesHazelcastExceptions() {
         Exception refusal =

@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Propagates the current addresses of nodes. Each node sends its own entry of {@code
- * cluster.nodes}, and the entries that its connected peers have sent about themselves: {@code
- * id@host:port}, one per line. Stored addresses are never sent, so an outdated address cannot
- * replace a current one. Earlier releases do not open the channel. The listener methods run on the
- * I/O thread.
+ * cluster.nodes}, and the entries that its connected peers have sent about themselves. A message
+ * has one {@code id@host:port} per line. Stored addresses are never sent, so an outdated address
+ * cannot replace a current one. Earlier releases do not open this channel. The listener methods run
+ * on the I/O thread.
  */
 final class AddressExchange implements ChannelListener {
     private static final String CHANNEL = "addresses";
@@ -42,7 +42,8 @@ final class AddressExchange implements ChannelListener {
     private void send(NodeId peer) {
         NodeChannel open = channel;
         if (open != null) {
-            // A disconnected peer receives the addresses when it connects.
+            // A failed send is ignored, because a disconnected peer receives the addresses when it
+            // connects.
             boolean unused =
                     open.send(
                             peer,

@@ -83,9 +83,11 @@ final class Admission {
     }
 
     /**
-     * Handles a peer's report that another process is connected to it under this node's id. A peer
-     * that has just restarted may have connected to the copy first. The older process therefore
-     * keeps running while any peer admits it, and that peer stops the copy.
+     * Handles a peer's report that another process is connected to it under this node's id. This
+     * process stops, unless it is the older of the two and some other peer has admitted it. That
+     * exception is needed because a peer that has just restarted may have connected to the
+     * duplicate first. The peer that admitted this process then rejects the duplicate, which stops
+     * it.
      */
     void refusedBy(NodeId peer, PeerProcess other, boolean isAdmittedElsewhere) {
         if (!isAdmittedElsewhere || other.startedNs() - startedNs <= 0) {

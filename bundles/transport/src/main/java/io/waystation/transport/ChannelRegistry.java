@@ -78,8 +78,8 @@ final class ChannelRegistry {
     }
 
     /**
-     * Adds a connection and closes any older one to the same peer, which the peer has abandoned by
-     * reconnecting.
+     * Adds a connection and closes any older one to the same peer. A peer that has reconnected no
+     * longer uses the older one.
      */
     void add(Link link) {
         Link older = links.get(link.peer());

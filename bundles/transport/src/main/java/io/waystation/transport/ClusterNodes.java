@@ -44,7 +44,10 @@ final class ClusterNodes {
     private final @Nullable Path file;
     private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
 
-    /** The addresses in the settings. They may be relays or mapped ports, so they stay in use. */
+    /**
+     * The addresses in the settings. They are still dialled after a peer advertises another
+     * address, because they may be relays or mapped ports.
+     */
     private final Map<NodeId, InetSocketAddress> configured = new HashMap<>();
 
     private final Set<NodeId> removed = ConcurrentHashMap.newKeySet();
@@ -108,7 +111,10 @@ final class ClusterNodes {
         return InetSocketAddress.createUnresolved(host, port);
     }
 
-    /** Adds the nodes of the membership record that are not known yet. */
+    /**
+     * Adds the unknown nodes among the entries of the membership record, which is the peer list
+     * stored outside the data directory.
+     */
     synchronized void addRecorded(Collection<String> entries) {
         entries.forEach(this::add);
     }

@@ -98,7 +98,7 @@ final class Dialer {
         try {
             loop.execute(() -> connect(address));
         } catch (RejectedExecutionException e) {
-            // The transport has stopped.
+            // The event loop has shut down, so no connection is needed.
             return;
         }
     }

@@ -25,8 +25,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Authenticates a new connection. Both ends immediately send a hello with a random challenge, then
- * a proof, which is an HMAC over both hellos and the sender's side, and finally an agreement.
+ * Authenticates a new connection in three steps. First, both ends immediately send a hello with a
+ * random challenge. Second, each sends a proof, which is an HMAC over both hellos and the sender's
+ * role (initiator or acceptor). Third, each sends an agreement, which accepts the connection.
  * Nothing from the peer is trusted before its proof is verified. The challenges prevent the replay
  * of a proof on another connection.
  *
@@ -59,8 +60,8 @@ final class Handshake extends ByteToMessageDecoder {
         Greeting greeting();
 
         /**
-         * Called when both ends have agreed; frames follow. The process is null if the peer runs an
-         * earlier release.
+         * Called when both ends have accepted the connection, after which it carries frames. The
+         * peer's process is null if the peer runs a release that sends no {@link Greeting}.
          */
         void agreed(
                 Channel channel,
@@ -163,7 +164,8 @@ final class Handshake extends ByteToMessageDecoder {
         switch (expected) {
             case HELLO -> readHello(context, in);
             case TLS -> {
-                // Decrypted data can arrive before the listener of the TLS handshake has run.
+                // Decrypted data can arrive before Netty has reported that the TLS handshake is
+                // complete, so complete that step here.
                 onTlsEstablished(context);
                 decode(context, in, out);
             }
@@ -203,8 +205,8 @@ final class Handshake extends ByteToMessageDecoder {
         } else if (!peerLevel.isAtLeast(FeatureLevel.V2)) {
             refuse(context, "runs a release without TLS: upgrade that node, or disable TLS here");
         } else {
-            // The TLS server must be an end that requires TLS, because only such an end is certain
-            // to have a certificate.
+            // Choose an end that requires TLS as the TLS server, because only such an end is
+            // certain to have a certificate.
             startTls(context, in, requiresTls && (localSide == Side.ACCEPTOR || !peerRequiresTls));
         }
     }
@@ -317,9 +319,10 @@ final class Handshake extends ByteToMessageDecoder {
     }
 
     /**
-     * Sends the agreement, unless the node is already connected. If another process holds the
-     * connection, it is pinged: after a restart it no longer responds, whereas a response means
-     * that the new process is a duplicate.
+     * Accepts the connection by sending the agreement, unless the node is already connected. If the
+     * existing connection belongs to a different process of that node, that process is pinged
+     * first. A response means that the new process is a duplicate. If the old connection closes
+     * instead, the node has restarted and is admitted.
      */
     private void admit(ChannelHandlerContext context, NodeId node) {
         if (expected != Expected.AGREEMENT) {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Discovers nodes by gossip. Each node sends the nodes that it knows, one {@code id@host:port} per
- * line, on every new connection and whenever it discovers one. A joining node therefore needs the
- * address of only one member, and the members need no configuration change.
+ * Discovers nodes by gossip. Each node sends its node list, one {@code id@host:port} per line, on
+ * every new connection and whenever it discovers a node. A joining node therefore needs the address
+ * of only one member, and the members need no configuration change.
  */
 final class NodeDiscovery implements ChannelListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
@@ -45,7 +45,8 @@ final class NodeDiscovery implements ChannelListener {
     private void announceTo(NodeId peer) {
         NodeChannel open = channel;
         if (open != null) {
-            // A disconnected peer receives the list when it connects.
+            // A failed send is ignored, because a disconnected peer receives the list when it
+            // connects.
             boolean unused =
                     open.send(
                             peer,
@@ -71,6 +72,6 @@ final class NodeDiscovery implements ChannelListener {
 
     @Override
     public void disconnected(NodeId peer) {
-        // A disconnected peer remains a known node.
+        // There is nothing to do, because a disconnected peer stays in the node list.
     }
 }

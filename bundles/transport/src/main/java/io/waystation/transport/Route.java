@@ -50,7 +50,8 @@ final class Route {
         try {
             frame = Frames.encode(link.allocator(), number, message);
         } catch (OutOfMemoryError e) {
-            // The direct memory limit, which all connections share, is treated like a full queue.
+            // The direct memory that all connections share is exhausted. Reject the message as if
+            // the queue were full.
             reserve(-bytes);
             return false;
         }

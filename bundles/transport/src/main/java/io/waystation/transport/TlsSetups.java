@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Converts the node's settings for the TLS service. */
+/** Builds the configuration of the TLS service from the node's settings. */
 final class TlsSetups {
     private static final Logger LOG = LoggerFactory.getLogger(TlsSetups.class);
 

@@ -55,7 +55,7 @@ public final class TransportComponent
     private static final String REJOINING = "NODE_REJOINING";
     private static final String MEMBERSHIP = "cluster.membership";
 
-    /** A system property that shifts this node's wall clock, to rehearse clock skew. */
+    /** A system property that shifts this node's wall clock, to simulate clock skew. */
     private static final String CLOCK_OFFSET = "waystation.clock.offsetMs";
 
     /**

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 
 /**
  * In-process transports for the nodes n1, n2 and so on, each on an ephemeral port. Nodes with
- * higher ids accept the connections and start first, so the placeholder ports of the other nodes
- * are never used.
+ * higher ids accept the connections, so they start first. A node that has not started yet is listed
+ * with a placeholder port, which is never dialled.
  */
 final class Cluster implements AutoCloseable {
     static final String SECRET = "known to every node";

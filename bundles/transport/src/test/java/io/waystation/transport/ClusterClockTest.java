@@ -60,8 +60,8 @@ final class ClusterClockTest {
     }
 
     /**
-     * The correction must apply before any election, which needs a round trip on a channel that
-     * opens after the clock's.
+     * Checks that a wrong clock is corrected before an election could complete. An election needs
+     * at least one round trip on a channel that opens after the clock channel.
      */
     @Test
     void fastClockIsCorrectedAfterFirstRoundTrip() {

@@ -62,7 +62,8 @@ class ClusterTlsTest {
 
         await("n2 enforces", n2.tls()::isEnforced);
         assertEquals(n1.authority(), n2.authority());
-        // The nodes reconnect twice: once to enroll n2, and once with both certificates.
+        // The nodes reconnect twice: first so that n2 can obtain its certificate, and again once
+        // both nodes have one.
         listener.await("+n1", "-n1", "+n1", "-n1", "+n1");
         String large = "x".repeat(1 << 20);
         await("sent", () -> channel.send(new NodeId("n2"), Cluster.text(large)));

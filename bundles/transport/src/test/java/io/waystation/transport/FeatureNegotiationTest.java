@@ -166,8 +166,8 @@ final class FeatureNegotiationTest {
     void nodeOfAnotherClusterBlocksFinalization() throws IOException {
         start("n1", "n1");
         stopAll();
-        // Rewrite the file in the second release's format, whose unconfirmed id does not close the
-        // connection.
+        // Remove the id confirmation, as in a file written at feature level 2. Nodes with different
+        // unconfirmed ids stay connected.
         Path file = homes.resolve("n1/cluster.properties");
         Files.writeString(file, Files.readString(file).replaceAll("confirmedId=.*\n", ""));
         start("n2", "n2");
@@ -252,7 +252,8 @@ final class FeatureNegotiationTest {
         awaitReachable(second, 3);
         await(() -> third.clusterId().isPresent());
         for (String name : nodes.keySet()) {
-            // The second release must be able to start on each of these homes.
+            // The state files must keep the level 2 format, so that the nodes can still be
+            // downgraded.
             assertTrue(
                     Files.readString(homes.resolve(name).resolve("cluster.properties"))
                             .endsWith(LEVEL_TWO),

@@ -24,11 +24,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Transport components with homes on disk, in this process. A home is named after its node; {@code
- * n1-copy} is a second home of node {@code n1}.
+ * Runs transport components in this process, each with its own home directory on disk. A home is
+ * named after its node; {@code n1-copy} is a second home of node {@code n1}.
  */
 final class Homes implements AutoCloseable {
-    /** A separate loopback address, whose ports outgoing connections do not occupy. */
+    /** A separate loopback address, so that outgoing connections cannot occupy the nodes' ports. */
     static final String HOST = "127.0.0.2";
 
     private final Path root;

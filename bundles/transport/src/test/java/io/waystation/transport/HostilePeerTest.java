@@ -67,10 +67,10 @@ class HostilePeerTest {
                 // The node closed the connection while the remaining bytes were being sent.
             }
         }
-        // Failed attempts to dial the stopped nodes are also logged after a while.
+        // Ignore the log lines about failed attempts to dial the stopped nodes.
         List<String> lines = new ArrayList<>(log.with("/127.0.0.1"));
         lines.removeIf(line -> line.contains("is unreachable"));
-        // This thread may pause before it sends, which causes a handshake timeout.
+        // Ignore handshake timeouts, which occur if this thread pauses before it sends.
         lines.removeIf(line -> line.contains("says nothing"));
         // The same refusal is logged again after a minute.
         long linesMax = 1 + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - startNs);

@@ -237,7 +237,10 @@ final class MembershipTest {
         await(() -> !homes.alarm("n1", FOREIGN).isEmpty() && !homes.alarm("n3", FOREIGN).isEmpty());
     }
 
-    /** Reports the controller's id repeatedly, as a node that polls the topology does. */
+    /**
+     * Passes the controller's cluster id to a node repeatedly, until the node has stored it as
+     * confirmed.
+     */
     private void awaitConfirmed(String node, String id) {
         await(
                 () -> {
@@ -246,7 +249,7 @@ final class MembershipTest {
                 });
     }
 
-    /** Writes the state as the second release did. */
+    /** Writes a state file without an id confirmation, as the release with feature level 2 did. */
     private void writeOldState(String node, int level, String id) throws IOException {
         Files.createDirectories(homes.data(node).resolve("groups"));
         Files.writeString(

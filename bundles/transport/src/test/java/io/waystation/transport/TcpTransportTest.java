@@ -156,8 +156,8 @@ class TcpTransportTest {
 
                                 @Override
                                 public void disconnected(NodeId peer) {
-                                    // A disconnect needs no handling, because the latch would time
-                                    // out.
+                                    // There is nothing to do: after a disconnect, the test fails
+                                    // when the latch times out.
                                 }
                             });
             RecordingListener sender = new RecordingListener();

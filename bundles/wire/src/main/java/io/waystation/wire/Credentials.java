@@ -26,7 +26,10 @@ public final class Credentials {
     private static final String SIGNATURE = "Signature";
     private static final String ALGORITHM = "HmacSHA1";
 
-    /** One MAC per thread, which reuses its scratch array for off-heap bodies. */
+    /**
+     * One MAC instance per thread. Reusing it also reuses its internal scratch array for off-heap
+     * bodies.
+     */
     private static final FastThreadLocal<Mac> MAC =
             new FastThreadLocal<Mac>() {
                 @Override

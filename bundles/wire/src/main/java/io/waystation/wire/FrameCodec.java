@@ -15,8 +15,8 @@ public final class FrameCodec {
     public static final int PREFIX_BYTES = 8;
 
     /**
-     * The maximum header size. It holds five property blocks of 32767 bytes even if every byte is
-     * escaped to six.
+     * The maximum header size. It is enough for five property blocks of 32767 bytes, even if JSON
+     * escaping expands every byte to six.
      */
     public static final int HEADER_BYTES_MAX = 1024 * 1024;
 

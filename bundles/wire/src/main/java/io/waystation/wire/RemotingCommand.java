@@ -49,13 +49,17 @@ public final class RemotingCommand {
         this.fields = fields;
     }
 
-    /** Creates a request with a JSON header. The sending channel sets its opaque. */
+    /**
+     * Creates a request with a JSON header. The sending channel sets its correlation id ({@link
+     * #opaque}).
+     */
     public static RemotingCommand request(int code) {
         return request(code, Serialization.JSON);
     }
 
     /**
-     * Creates a request with the given header serialisation. The sending channel sets its opaque.
+     * Creates a request with the given header serialisation. The sending channel sets its
+     * correlation id ({@link #opaque}).
      */
     public static RemotingCommand request(int code, Serialization serialization) {
         RemotingCommand request = new RemotingCommand(new FieldTable());

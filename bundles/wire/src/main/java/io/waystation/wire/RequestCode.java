@@ -85,7 +85,7 @@ public final class RequestCode {
     public static final int GET_TOPICS_BY_CLUSTER = 224;
     public static final int UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST = 225;
 
-    // Further administration, sends with short field names, replies.
+    // Further administration requests, sends with short field names, and request-reply messaging.
     public static final int QUERY_TOPIC_CONSUME_BY_WHO = 300;
     public static final int REGISTER_FILTER_SERVER = 301;
     public static final int REGISTER_MESSAGE_FILTER_CLASS = 302;
@@ -172,7 +172,7 @@ public final class RequestCode {
     public static final int AUTH_LIST_ACL = 3010;
     public static final int SWITCH_TIMER_ENGINE = 5001;
 
-    // POP and lite topics. A binary header carries these truncated to 16 bits: see BinaryHeader.
+    // POP and lite topics. A binary header truncates these codes to 16 bits; see BinaryHeader.
     public static final int POP_MESSAGE = 200050;
     public static final int ACK_MESSAGE = 200051;
     public static final int PEEK_MESSAGE = 200052;

@@ -53,7 +53,7 @@ public final class ResponseCode {
     public static final int NOT_LEADER_FOR_QUEUE = 501;
     public static final int ILLEGAL_OPERATION = 604;
 
-    // Graceful restart; clients newer than 5.3.1 only.
+    // Signals a graceful restart. Only clients newer than 5.3.1 support it.
     public static final int GO_AWAY = 1500;
 
     // Controllers and lite topics.

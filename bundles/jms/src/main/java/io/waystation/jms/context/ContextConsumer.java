@@ -11,7 +11,7 @@ import javax.jms.JMSConsumer;
 import javax.jms.Message;
 import javax.jms.MessageListener;
 
-/** A consumer of the simplified API. */
+/** Implements the JMS 2.0 {@link JMSConsumer} by delegating to a classic consumer. */
 final class ContextConsumer implements JMSConsumer {
 
     private final WaystationConsumer consumer;

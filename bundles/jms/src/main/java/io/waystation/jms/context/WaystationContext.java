@@ -127,7 +127,8 @@ public class WaystationContext implements JMSContext {
             runUnchecked(() -> current.checkNotInListener("close its own JMSContext"));
         }
         try {
-            // Running listeners may still use this context until the session has closed.
+            // Close the session first, because message listeners that are still running may use
+            // this context until then.
             if (current != null) {
                 runUnchecked(current::close);
             }

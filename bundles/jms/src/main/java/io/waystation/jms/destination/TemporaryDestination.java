@@ -9,7 +9,7 @@ import javax.jms.JMSException;
 import javax.jms.TemporaryQueue;
 import javax.jms.TemporaryTopic;
 
-/** A destination that ends with the connection that created it. Immutable. */
+/** A destination that is deleted when the connection that created it closes. Immutable. */
 public abstract class TemporaryDestination extends WaystationDestination {
 
     private static final long serialVersionUID = 1L;

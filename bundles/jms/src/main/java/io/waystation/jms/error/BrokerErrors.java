@@ -94,8 +94,8 @@ public final class BrokerErrors {
             case HEURISTIC_ROLLBACK:
                 return XAException.XA_HEURRB;
             default:
-                // XAER_RMERR would be wrong here, because from commit it means that the branch was
-                // rolled back.
+                // Return XAER_RMFAIL, not XAER_RMERR. When commit reports XAER_RMERR, the
+                // transaction manager assumes that the branch was rolled back.
                 return XAException.XAER_RMFAIL;
         }
     }

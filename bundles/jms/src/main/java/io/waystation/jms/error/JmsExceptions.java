@@ -27,7 +27,10 @@ public final class JmsExceptions {
         void run() throws JMSException;
     }
 
-    /** Sets both the cause and the linked exception, which is where JMS 1.1 code looks. */
+    /**
+     * Sets both the cause and the linked exception, because JMS 1.1 code calls {@code
+     * getLinkedException}.
+     */
     public static <E extends JMSException> E linked(E exception, Throwable cause) {
         exception.initCause(cause);
         if (cause instanceof Exception) {

@@ -31,7 +31,7 @@ import javax.naming.OperationNotSupportedException;
  * A JNDI context over a map of full names; a subcontext is a name prefix. Bindings last as long as
  * the initial context. Thread-safe.
  */
-@SuppressWarnings({"JdkObsolete", "BanJNDI"}) // Lookups only read the map.
+@SuppressWarnings({"JdkObsolete", "BanJNDI"}) // JNDI lookups only read an in-memory map.
 public final class MemoryContext implements Context {
 
     private final Hashtable<Object, Object> environment;

@@ -25,34 +25,41 @@ import java.util.concurrent.locks.Condition;
 import javax.jms.JMSException;
 
 /**
- * An ordered, once-only request channel to the broker that outlives sockets and masters. {@link
- * LinkSupervisor} supplies the sockets; {@code io.waystation.wire.jms} describes the protocol.
- * Thread-safe.
+ * The request channel from a JMS connection to the broker. Requests take effect in order and only
+ * once, even across reconnects and master failovers. {@link LinkSupervisor} supplies the sockets;
+ * {@code io.waystation.wire.jms} describes the protocol. Thread-safe.
  *
- * <p>I/O threads never send: their writes would overtake those that other threads have queued.
+ * <p>I/O threads never send requests, because their writes would overtake those that other threads
+ * have queued.
  */
 public final class BrokerLink {
 
     /**
-     * The timeout of a request that never gets a response. A dead broker is detected earlier, by
-     * heartbeats.
+     * The maximum time to wait for a response. It can be long, because heartbeats detect a dead
+     * broker earlier.
      */
     private static final long REQUEST_TIMEOUT_MS = 300_000;
 
-    /** Receives the link's events with the mutex held. Must neither block nor submit requests. */
+    /**
+     * Receives the link's events. Its methods are called with the connection's mutex held, and must
+     * neither block nor submit requests.
+     */
     public interface Listener {
         /** Passes one item of a {@code DELIVER} request. */
         void onDelivery(JmsFields item);
 
         /**
-         * Reports a new socket, on which no consumer has credit.
+         * Called when the link has connected on a new socket. At that time, no consumer has
+         * flow-control credit.
          *
          * @param hasExpired whether the broker expired the connection and requeued its deliveries
-         *     in the meantime
+         *     while the link was disconnected
          */
         void onConnected(boolean hasExpired);
 
-        /** Reports that the link has ended or that messages were discarded. */
+        /**
+         * Called when the link has closed or failed permanently, or when messages were discarded.
+         */
         void onProblem(JMSException problem);
     }
 
@@ -90,7 +97,10 @@ public final class BrokerLink {
         return mutex;
     }
 
-    /** Identifies the broker and the user, since only the same user can join an XA branch. */
+    /**
+     * Returns the id of the XA resource manager. It identifies both the broker and the user,
+     * because only the same user can join an XA branch.
+     */
     public String resourceManagerId() {
         return resourceManagerId;
     }
@@ -104,7 +114,7 @@ public final class BrokerLink {
         return failure != null;
     }
 
-    /** Throws the reason why the link has ended, if it has. */
+    /** Throws an exception with the cause if the link is closed or has failed permanently. */
     public void checkUsable() throws JMSException {
         WireException reason = failure;
         if (reason != null) {
@@ -224,7 +234,8 @@ public final class BrokerLink {
         try {
             request.complete(JmsFields.decode(Connector.bodyOf(response)));
         } catch (WireException e) {
-            // The broker checks permissions before it looks up the outcome of an earlier attempt.
+            // The broker checks permissions before it deduplicates a retry. An earlier attempt may
+            // therefore have succeeded even though this one was denied.
             if (request.transmissions > 1 && e.responseCode() == JmsError.SECURITY.code()) {
                 request.fail(
                         JmsError.INTERNAL.exception(
@@ -246,7 +257,8 @@ public final class BrokerLink {
                 lastDeliveryId = item.get(JmsField.DELIVERY_ID);
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Reconnecting returns the deliveries that did not reach a consumer.
+            // Force a reconnect, so that the broker requeues the deliveries that did not reach a
+            // consumer.
             detach(channel, "Failed to read a delivery: " + e);
         }
     }
@@ -276,7 +288,7 @@ public final class BrokerLink {
         channel.onClose(() -> detach(channel, "The socket was closed"));
     }
 
-    /** Abandons a socket; whatever still arrives on it is ignored. */
+    /** Stops using a socket. Any data that still arrives on it is ignored. */
     void detach(RemotingChannel channel, String reason) {
         try (Mutex.Hold hold = mutex.hold()) {
             if (channel == socket) {
@@ -289,7 +301,7 @@ public final class BrokerLink {
         }
     }
 
-    /** Ends the link and fails all present and future requests. */
+    /** Shuts the link down permanently, and fails all pending and future requests. */
     void end(WireException reason) {
         try (Mutex.Hold hold = mutex.hold()) {
             if (hasEnded()) {
@@ -312,8 +324,8 @@ public final class BrokerLink {
     }
 
     /**
-     * Sends requests as the window opens, for the given time; returns false once the socket is
-     * lost.
+     * Sends queued requests for the given duration, whenever the send window has room. Returns
+     * false as soon as the socket is lost.
      */
     boolean transmitFor(long durationMs) throws InterruptedException {
         try (Mutex.Hold hold = mutex.hold()) {
@@ -327,7 +339,10 @@ public final class BrokerLink {
         }
     }
 
-    /** Returns how long the broker has sent nothing although a response is due. */
+    /**
+     * Returns how long the broker has been silent while a response is outstanding, or 0 if none is
+     * outstanding.
+     */
     long unresponsiveMs() {
         try (Mutex.Hold hold = mutex.hold()) {
             return requests.isAwaitingResponse()
@@ -352,8 +367,8 @@ public final class BrokerLink {
     }
 
     /**
-     * Returns the {@code CONNECT} fields that report the last delivery received and the last
-     * sequence confirmed.
+     * Returns the fields of a {@code CONNECT} request that tell the broker where to resume: the id
+     * of the last received delivery and the highest confirmed sequence number.
      */
     JmsFields progress() {
         try (Mutex.Hold hold = mutex.hold()) {

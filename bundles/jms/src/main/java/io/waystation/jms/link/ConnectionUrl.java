@@ -174,7 +174,8 @@ public final class ConnectionUrl {
     }
 
     /**
-     * Returns the given credentials, completed from the URL's; empty if there is no password.
+     * Returns the credentials for a user and password. A missing user or password is taken from the
+     * URL. The result is empty if there is no password.
      *
      * @throws JMSSecurityException if there is a password but no user
      */
@@ -183,7 +184,8 @@ public final class ConnectionUrl {
         String name = user == null || user.isEmpty() ? options.getOrDefault("user", "") : user;
         String secret = password == null ? options.getOrDefault("password", "") : password;
         if (secret.isEmpty()) {
-            // Legacy applications pass a name alone; a cluster with client users rejects them.
+            // Legacy applications pass a user name without a password, so connect anonymously. A
+            // cluster that requires authentication rejects the connection.
             return Optional.empty();
         }
         if (name.isEmpty()) {

@@ -37,12 +37,15 @@ import java.util.function.BooleanSupplier;
 import javax.jms.JMSException;
 
 /**
- * Finds the master of the home group and opens sockets. Methods block and throw {@link
- * WireException}. Used by one thread at a time.
+ * Finds and connects to the master of the home group, which is the broker group that holds all JMS
+ * destinations. Methods block and throw {@link WireException}. Used by one thread at a time.
  */
 final class Connector implements AutoCloseable {
 
-    /** A master that does not respond for this long is abandoned even if it keeps its route. */
+    /**
+     * How long the client waits for an unresponsive master. It then reconnects, even if the name
+     * servers still list that broker as the master.
+     */
     static final int RESPONSE_TIMEOUT_MS = 10_000;
 
     /** The interval of route checks while the master does not respond. */
@@ -185,8 +188,8 @@ final class Connector implements AutoCloseable {
     }
 
     /**
-     * Waits for a result from the master. Gives up if the outage is overdue or the master has been
-     * replaced.
+     * Waits for a result from the master. Throws a {@code RECONNECT} error if the outage has
+     * exceeded its time limit or another broker has become master.
      */
     private <T> T await(CompletableFuture<T> result, String master) throws InterruptedException {
         while (true) {

@@ -41,8 +41,9 @@ public final class LinkSupervisor {
     private String master = "";
 
     /**
-     * True if the next attempt can reuse the master's address, which works after a network glitch
-     * even if no name server is reachable.
+     * True if the next connection attempt can skip the name server lookup and reuse the master's
+     * address. This lets the client recover from a brief network failure even if no name server is
+     * reachable.
      */
     private boolean isMasterKnown;
 
@@ -87,12 +88,14 @@ public final class LinkSupervisor {
         }
     }
 
-    /** Shortens the failover timeout, so that closing does not wait long for an absent broker. */
+    /**
+     * Shortens the failover timeout, so that closing does not wait long for an unreachable broker.
+     */
     public void beginClose() {
         closeStartNs = System.nanoTime();
     }
 
-    /** Frees the connection's resources on the broker and ends the link. */
+    /** Frees the connection's resources on the broker and closes the link. */
     public void close() throws JMSException {
         WireException closed = JmsError.CONNECTION_UNKNOWN.exception("The connection is closed");
         Request request;
@@ -116,7 +119,8 @@ public final class LinkSupervisor {
                 if (link.hasResponded()) {
                     outageStartNs = System.nanoTime();
                 } else {
-                    // A broker that accepts connections but serves nothing is still an outage.
+                    // The broker accepted the connection but served no request, so the outage
+                    // continues and its timer is not reset.
                     backOff(JmsError.RECONNECT.exception(link.lossReason()));
                 }
             }
@@ -173,8 +177,8 @@ public final class LinkSupervisor {
             case UNSUPPORTED:
             case INTERNAL:
             case FULL:
-                // These errors are transient on a reconnect: a restarted node may not have loaded
-                // its users or feature level yet.
+                // Retry these errors only on a reconnect, when the epoch is already set. A
+                // restarted node may not have loaded its users or feature level yet.
                 return epoch != null;
             default:
                 return false;
@@ -218,8 +222,8 @@ public final class LinkSupervisor {
                 connector.call(
                         socket, resource.creation.operation.request(resource.fields), master);
             } catch (WireException e) {
-                // A creation request that is still pending is resent, and reports the error to its
-                // own caller.
+                // Ignore the error if the original creation request is still pending. That request
+                // will be resent and will report the error to its own caller.
                 if (resource.creation.isDone()
                         || JmsError.of(e.responseCode()) == JmsError.RECONNECT) {
                     throw e;

@@ -21,15 +21,18 @@ public final class Request {
     final JmsOperation operation;
     final byte[] body;
 
-    /** The request's sequence number, or for an unsequenced one the latest before it. */
+    /**
+     * The request's sequence number. A request that has none uses that of the most recent sequenced
+     * request.
+     */
     final long sequence;
 
     int transmissions;
     private final CompletableFuture<JmsFields> response = new CompletableFuture<>();
 
     /**
-     * The completion actions. They are not stages of the future, because a waiting thread might run
-     * those without the mutex.
+     * The actions to run on completion. They are not chained to the future, because a thread that
+     * waits on the future could then run them without holding the mutex.
      */
     private final List<Runnable> actions = new ArrayList<>();
 
@@ -39,7 +42,10 @@ public final class Request {
         this.sequence = sequence;
     }
 
-    /** Returns whether the request loses its meaning when its socket closes. */
+    /**
+     * Returns whether the request applies only to the current socket, and so must not be resent
+     * after a reconnect.
+     */
     boolean isBoundToSocket() {
         return operation == JmsOperation.FLOW || operation == JmsOperation.HEARTBEAT;
     }

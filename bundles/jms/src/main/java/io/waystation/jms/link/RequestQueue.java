@@ -26,7 +26,10 @@ final class RequestQueue {
     private long inFlightBytes;
     private long sequence;
 
-    /** The highest sequence that succeeded in this epoch. A broker that lacks it has lost state. */
+    /**
+     * The highest sequence number that the broker has confirmed in the connection's current epoch.
+     * If the broker has no record of it after a reconnect, the broker has lost state.
+     */
     long confirmedSequence;
 
     Request add(JmsOperation operation, JmsFields fields) {

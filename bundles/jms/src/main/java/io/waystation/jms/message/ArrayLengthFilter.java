@@ -20,7 +20,10 @@ final class ArrayLengthFilter implements InvocationHandler {
             "1.8".equals(System.getProperty("java.specification.version"));
     private static final String API = (JAVA_8 ? "sun.misc" : "java.io") + ".ObjectInputFilter";
 
-    /** Hash tables allocate more slots than they have serialized entries. */
+    /**
+     * The number of array elements allowed per byte of serialized input. It exceeds 1 because hash
+     * tables allocate more slots than they have entries.
+     */
     private static final long ELEMENTS_PER_BYTE = 8;
 
     private static final long ELEMENTS_MIN = 1 << 20;

@@ -39,7 +39,8 @@ final class ForeignMessages {
         try {
             copy.setJMSCorrelationIDAsBytes(foreign.getJMSCorrelationIDAsBytes());
         } catch (JMSException | UnsupportedOperationException ignored) {
-            // The binary form is optional, and some providers throw if it is not set.
+            // Skip the correlation ID. Its binary form is optional, and some providers throw if it
+            // is not set.
         }
     }
 
@@ -89,7 +90,7 @@ final class ForeignMessages {
                 copy.writeObject(foreign.readObject());
             }
         } catch (MessageEOFException end) {
-            // The API has no other way to find the end of a stream.
+            // This exception is the only way in which JMS signals the end of a stream message.
             foreign.reset();
             return copy;
         }

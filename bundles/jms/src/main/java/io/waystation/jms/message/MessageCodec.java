@@ -122,7 +122,8 @@ public final class MessageCodec {
                     return new WaystationBytesMessage(bytes);
             }
         } catch (WireException e) {
-            // Failing instead would make the message unreadable even in the dead-letter queue.
+            // Deliver the raw bytes. Throwing would make the message unreadable, even from the
+            // dead-letter queue.
             LOG.warn(
                     "Delivering a malformed body from {} as a BytesMessage",
                     envelope.get(JmsField.DESTINATION),

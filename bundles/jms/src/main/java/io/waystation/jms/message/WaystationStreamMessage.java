@@ -23,7 +23,10 @@ public final class WaystationStreamMessage extends WaystationMessage implements 
     private final List<@Nullable Object> values = new ArrayList<>();
     private int position;
 
-    /** The rest of the array that {@link #readBytes} is reading, until it has reported the end. */
+    /**
+     * The unread part of the byte array that {@link #readBytes} is returning in pieces. It is null
+     * once that method has reported the end of the array.
+     */
     private @Nullable ByteBuffer openArray;
 
     static WaystationStreamMessage decode(byte[] body) {

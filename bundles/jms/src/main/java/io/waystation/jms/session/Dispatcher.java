@@ -41,7 +41,10 @@ final class Dispatcher {
     /** Open consumers, rotated so that their listeners take turns. */
     private final Deque<WaystationConsumer> consumers = new ArrayDeque<>();
 
-    /** The deliveries in progress. A listener may itself receive from another consumer. */
+    /**
+     * The deliveries in progress. There can be several, because a listener may call {@code receive}
+     * on another consumer.
+     */
     private final List<ActiveDelivery> activeDeliveries = new ArrayList<>();
 
     /** Deliveries that a connection consumer has assigned to this session. */
@@ -87,7 +90,7 @@ final class Dispatcher {
         }
     }
 
-    // The caller of the following methods holds the mutex.
+    // The following methods must be called with the mutex held.
 
     void add(WaystationConsumer consumer) {
         consumers.add(consumer);
@@ -110,7 +113,7 @@ final class Dispatcher {
         changed.signalAll();
     }
 
-    @SuppressWarnings("WaitNotInLoop") // The callers loop.
+    @SuppressWarnings("WaitNotInLoop") // Each caller rechecks its condition in a loop.
     void awaitChange(long timeoutNs) throws JMSException {
         try {
             changed.awaitNanos(timeoutNs);
@@ -179,9 +182,9 @@ final class Dispatcher {
         return isShutDown || connection.link.hasEnded();
     }
 
-    // The following methods take the mutex themselves.
+    // The following methods acquire the mutex themselves.
 
-    /** Ends delivery permanently; blocked receives return null. */
+    /** Stops delivery permanently. Blocked {@code receive} calls return null. */
     void beginShutdown() {
         try (Mutex.Hold hold = mutex.hold()) {
             isShutDown = true;
@@ -189,7 +192,7 @@ final class Dispatcher {
         }
     }
 
-    /** Ends delivery and waits for the deliveries in progress. */
+    /** Stops delivery permanently, and waits for the deliveries in progress. */
     void shutDown() {
         try (Mutex.Hold hold = mutex.hold()) {
             beginShutdown();

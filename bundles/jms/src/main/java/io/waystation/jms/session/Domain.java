@@ -4,7 +4,7 @@ import java.util.Locale;
 
 import javax.jms.IllegalStateException;
 
-/** The messaging domain that a connection or session was created for. */
+/** The messaging domain (queues, topics or both) that a connection or session was created for. */
 public enum Domain {
     ANY,
     QUEUE,

@@ -66,8 +66,9 @@ final class MessageSender {
         } else {
             byte[] encoded = encode(envelope, body.length);
             pendingBytes = encoded.length;
-            // Replies to temporary destinations are not buffered, so a disconnected requester fails
-            // this send rather than the commit.
+            // Do not buffer a message for a temporary destination until the commit. If the
+            // destination's owner has disconnected, only this send then fails, not the whole
+            // transaction.
             confirmation = work.send(encoded, !address.isTemporary());
         }
         if (listener == null || work.isTransacted()) {
@@ -78,7 +79,10 @@ final class MessageSender {
         }
     }
 
-    /** Sets the provider's headers on the message and, if it is foreign, on the returned copy. */
+    /**
+     * Sets the provider-assigned headers on a message, and returns the message to send. For another
+     * provider's message, it returns a copy and sets the headers on both.
+     */
     private WaystationMessage stamp(Message message, Destination destination, SendOptions options)
             throws JMSException {
         WaystationMessage own = MessageCodec.adopt(message);
@@ -93,7 +97,8 @@ final class MessageSender {
             try {
                 message.setJMSDestination(destination);
             } catch (JMSException | ClassCastException ignored) {
-                // Some providers accept only their own destinations; the copy has the header.
+                // Some providers reject a Waystation destination. This is harmless, because the
+                // copy that is sent has the header.
             }
         }
         return own;

@@ -29,7 +29,9 @@ final class PrefetchBuffer {
     /** The number of consumed messages after which the window grows by one. */
     private static final int GROWTH_DIVISOR = 4;
 
-    /** An application that takes longer than this for a message halves the window. */
+    /**
+     * The prefetch window is halved if the application takes longer than this to process a message.
+     */
     private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BrokerLink link;
@@ -131,8 +133,8 @@ final class PrefetchBuffer {
     }
 
     /**
-     * Requests the messages that are available now and gives up the remaining credit. Requires
-     * {@link #canGrant}.
+     * Requests the messages that are available now, and cancels any unused credit. Call it only if
+     * {@link #canGrant} is true.
      */
     Request drain() {
         Request request = link.submit(JmsOperation.FLOW, grant().with(JmsField.DRAIN, true));
@@ -177,7 +179,10 @@ final class PrefetchBuffer {
         return deliveries.isEmpty();
     }
 
-    /** Returns false while a request that resets the credit is in flight. */
+    /**
+     * Returns whether credit may be granted. It may not while a request that resets the credit is
+     * in flight.
+     */
     boolean canGrant() {
         return recallsInFlight == 0 && !isDraining;
     }

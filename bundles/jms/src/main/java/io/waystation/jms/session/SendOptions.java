@@ -55,7 +55,8 @@ public class SendOptions {
         try {
             message.setJMSDeliveryTime(deliveryTime);
         } catch (AbstractMethodError | NoSuchMethodError | UnsupportedOperationException ignored) {
-            // The message's provider, or the API on the class path, is JMS 1.1.
+            // Skip the delivery time. The message's provider, or the API on the class path,
+            // supports only JMS 1.1, which has no such header.
         }
     }
 

@@ -31,7 +31,10 @@ final class SessionWork {
     private UnitOfWork current = new UnitOfWork();
     private UnitOfWork lazy = new UnitOfWork();
 
-    /** The session mode. An XA session is transacted within a branch and automatic outside. */
+    /**
+     * The session mode. An XA session is transacted while it is in an XA branch, and uses {@code
+     * AUTO_ACKNOWLEDGE} otherwise.
+     */
     private volatile int mode;
 
     private volatile boolean isAborted;
@@ -53,7 +56,7 @@ final class SessionWork {
     /**
      * Sends a message or adds it to the transaction.
      *
-     * @param mayBuffer whether the broker need not see the message before the commit
+     * @param mayBuffer whether the client may hold the message back until the commit
      * @return an action that waits until the message is accepted
      */
     JmsExceptions.Action send(byte[] envelope, boolean mayBuffer) throws JMSException {
@@ -82,7 +85,8 @@ final class SessionWork {
 
     /** Records a synchronous receive; returns false if the message went back to the broker. */
     boolean addReceived(JmsFields delivery, boolean isLastBuffered) throws JMSException {
-        // Separate from the current unit, which may hold the message of a running listener.
+        // Use a separate unit of work, because the current one may hold a message that a listener
+        // is still processing.
         UnitOfWork received = new UnitOfWork();
         received.addDelivery(delivery);
         try (Mutex.Hold hold = link.mutex().hold()) {
@@ -124,7 +128,8 @@ final class SessionWork {
             return false;
         } catch (JMSException e) {
             if (BrokerErrors.isOutcomeUnknown(e)) {
-                // The broker may have deleted the message. If not, it is redelivered and flagged.
+                // Treat the message as acknowledged, because the broker may already have deleted
+                // it. If it has not, it delivers the message again, marked as redelivered.
                 return true;
             }
             throw e;
@@ -173,8 +178,8 @@ final class SessionWork {
     List<Request> beginRollback(UnitOfWork unit) {
         try (Mutex.Hold hold = link.mutex().hold()) {
             flushLazyAcknowledgements();
-            // Rolling back before the recall lets other consumers also receive the oldest messages
-            // first.
+            // Roll back before recalling the prefetched messages, so that other consumers also
+            // receive the oldest messages first.
             List<Request> requests = unit.rollBack(link);
             if (unit.deliveryCount() > 0) {
                 recallPrefetched();
@@ -184,8 +189,8 @@ final class SessionWork {
     }
 
     /**
-     * Empties the consumers' buffers, so that redelivered messages come first again. The caller
-     * holds the mutex across this and the rollback.
+     * Returns all prefetched messages to the broker, so that rolled-back messages are redelivered
+     * before them. The caller must hold the mutex across the rollback and this call.
      */
     void recallPrefetched() {
         dispatcher.consumers().forEach(consumer -> consumer.buffer.giveBack(JmsOperation.RECALL));
@@ -207,8 +212,9 @@ final class SessionWork {
     /**
      * Ends the association with an XA branch and returns its work.
      *
-     * @param aborted whether the application still believes that it is in the transaction; further
-     *     work is then refused instead of being committed automatically
+     * @param aborted true if the transaction manager aborted the branch from another thread, for
+     *     example on a timeout. The application may continue to use the session, so further work is
+     *     refused instead of being committed automatically
      */
     UnitOfWork leaveBranch(boolean aborted) {
         try (Mutex.Hold hold = link.mutex().hold()) {

@@ -88,7 +88,8 @@ final class SessionXAResource implements XAResource {
 
     private UnitOfWork dissociate(boolean hasFailed) {
         active = null;
-        // A transaction manager enforces its timeout from another thread.
+        // A failure reported from another thread is an asynchronous abort, such as a transaction
+        // timeout.
         return work.leaveBranch(hasFailed && applicationThread != Thread.currentThread());
     }
 
@@ -96,7 +97,8 @@ final class SessionXAResource implements XAResource {
         try {
             link.call(JmsOperation.XA_END, branch.addTo(unit.toFields()));
         } catch (JMSException e) {
-            // The branch lacks this work, so it must not commit.
+            // The session's work may not have reached the branch, so mark the branch as failed to
+            // prevent its commit.
             fail(branch, unit);
             XAException failure = BrokerErrors.toXaException(e);
             if (!BrokerErrors.isOutcomeUnknown(e) && failure.errorCode != XAException.XAER_PROTO) {

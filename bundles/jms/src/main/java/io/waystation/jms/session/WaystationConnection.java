@@ -108,7 +108,8 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
             return Session.SESSION_TRANSACTED;
         }
         checkSessionMode(mode);
-        // Code written for application servers commonly passes (false, 0).
+        // Treat (false, SESSION_TRANSACTED) as AUTO_ACKNOWLEDGE, because code written for
+        // application servers commonly passes (false, 0).
         return mode == Session.SESSION_TRANSACTED ? Session.AUTO_ACKNOWLEDGE : mode;
     }
 
@@ -270,7 +271,8 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
         }
         try {
             supervisor.beginClose();
-            // Running listeners may use any session of the connection until they return.
+            // Stop delivery in all sessions before closing any, because a running listener may use
+            // any session of the connection.
             sessions.forEach(session -> session.dispatcher.beginShutdown());
             sessions.forEach(session -> session.dispatcher.shutDown());
             for (WaystationSession session : sessions) {

@@ -30,8 +30,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     public static final long NO_WAIT = -1;
 
     /**
-     * The time that an expired receive waits for the broker to confirm that no message is
-     * available.
+     * How long a {@code receive} call still waits after its own timeout, for the broker to confirm
+     * that no message is available.
      */
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -149,8 +149,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     }
 
     /**
-     * Extracts the result from a message. On failure, an auto-acknowledge session receives the
-     * message again next; other sessions treat it as delivered.
+     * Applies the extractor to a message. If the extractor fails in an auto-acknowledge session,
+     * the message is put back for the next receive. Other sessions treat it as delivered.
      */
     private <T> T extract(Extractor<T> extractor, Message message, JmsFields delivery)
             throws JMSException {

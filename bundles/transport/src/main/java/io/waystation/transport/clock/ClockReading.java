@@ -1,16 +1,16 @@
 package io.waystation.transport.clock;
 
 /**
- * A measurement of one node's wall clock, as an offset from this node's monotonic clock, so that it
- * stays valid when this node's wall clock jumps.
+ * A measurement of one node's wall clock. It is stored as an offset from this node's monotonic
+ * clock, so that it stays valid when this node's wall clock jumps.
  *
  * @param offsetMs the lower bound of the offset
  * @param errorMs the uncertainty above that bound, which is the round-trip time of the measurement
- * @param isCurrent whether the node is this one or is connected
+ * @param isCurrent whether the measured node is this node or a connected peer
  */
 record ClockReading(long offsetMs, long errorMs, boolean isCurrent) {
 
-    /** Returns the least possible difference between two clocks. */
+    /** Returns the smallest difference between two clocks that the measurement errors allow. */
     long distanceMs(ClockReading other) {
         return Math.max(
                 0,

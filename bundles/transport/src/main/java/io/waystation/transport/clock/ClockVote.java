@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses the clock to follow. No I/O.
+ * Chooses, by majority, the wall clock that this node uses. Performs no I/O.
  *
  * @param own this node's clock
  * @param peers the clocks of the peers that have been measured

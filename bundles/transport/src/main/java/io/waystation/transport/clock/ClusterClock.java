@@ -41,8 +41,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
     private static final int TASKS_MAX = 16;
 
     /**
-     * The maximum age of a reading. A peer that is down keeps its vote until clock drift could have
-     * invalidated its reading.
+     * The maximum age of a clock reading. The last reading of an unreachable peer still counts in
+     * the vote until this age, after which clock drift could have invalidated it.
      */
     private static final long READING_AGE_MS_MAX = TimeUnit.HOURS.toMillis(12);
 
@@ -53,7 +53,10 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
     private final Map<NodeId, Measurement> measurements = new TreeMap<>(); // Guarded by this.
     private volatile @Nullable NodeChannel channel;
 
-    /** The result of the last vote, or null while the machine's clock is used unchecked. */
+    /**
+     * The clock that the last vote chose. While it is null, the machine's clock is used without a
+     * check.
+     */
     private volatile @Nullable Choice choice;
 
     private record Measurement(ClockReading reading, long takenMs) {}
@@ -97,7 +100,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
         if (current == null) {
             return machineMs;
         }
-        // A jump of the machine's clock has no effect before the next vote has accepted it.
+        // Derive the time from the monotonic clock. A large jump of the machine's wall clock then
+        // has no effect until the next vote accepts it.
         long chosenMs = monotonicMs() + current.offsetMs();
         return current.isOwn() && Math.abs(machineMs - chosenMs) <= SKEW_MS_MAX
                 ? machineMs
@@ -224,7 +228,10 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
         executor.close();
     }
 
-    /** Responds on the I/O thread, so that a measurement precedes any election on a connection. */
+    /**
+     * Handles clock requests and responses directly on the I/O thread, so that a peer's clock is
+     * measured before an election can complete over the same connection.
+     */
     private final class Listener implements ChannelListener {
         @Override
         public void connected(NodeId peer) {

@@ -3,7 +3,7 @@ package io.waystation.transport.clock;
 import io.waystation.spi.env.NodeClock;
 
 /**
- * A clock whose wall time is wrong by a fixed amount, to rehearse clock skew without changing the
+ * A clock whose wall time is shifted by a fixed amount, to simulate clock skew without changing the
  * machine's clock. Thread-safe.
  */
 public record ShiftedClock(NodeClock base, long offsetMs) implements NodeClock {

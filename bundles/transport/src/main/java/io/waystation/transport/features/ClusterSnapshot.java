@@ -33,14 +33,18 @@ record ClusterSnapshot(
     private static final Comparator<FeatureState> BY_LEVEL =
             Comparator.comparingInt(state -> state.level().number());
 
-    /** Returns the state that this node must move to without an operator's request. */
+    /**
+     * Returns the state to which this node must move automatically, or its current state if no
+     * change is needed.
+     */
     FeatureState next() {
         FeatureState current = own.state();
         if (current.stage() == Stage.JOINING) {
             return join();
         }
-        // Members adopt only an operator's finalization. A node that was created at a higher level
-        // must not finalize the cluster that it connects to.
+        // A member adopts a higher level only from a peer whose upgrade an operator has finalized.
+        // Otherwise a new node that was created at a higher level would upgrade the cluster just by
+        // connecting.
         return states().filter(
                         state -> state.stage() == Stage.FINALIZED && !state.conflictsWith(current))
                 .filter(state -> !current.level().isAtLeast(state.level()))
@@ -50,9 +54,9 @@ record ClusterSnapshot(
     }
 
     /**
-     * Returns the state that a joining node must move to if it has lost its data. Such a node never
-     * creates a cluster by itself, and accepts another cluster id only if none of its peers has the
-     * recorded one.
+     * Returns the next state of a node that is rejoining after losing its data. Such a node never
+     * creates a cluster alone. It accepts a different cluster id only if none of its peers has the
+     * recorded id.
      */
     FeatureState rejoin(Optional<ClusterId> recorded) {
         Optional<FeatureState> member =
@@ -71,8 +75,8 @@ record ClusterSnapshot(
     }
 
     /**
-     * Reconciles an unconfirmed cluster id with that of the controller which this node follows. The
-     * node adopts the controller's id, and confirms it once a majority of the nodes has it.
+     * Returns the state that reconciles an unconfirmed cluster id with the controller's id. The
+     * node first adopts the controller's id, and confirms it once a majority of the nodes has it.
      */
     FeatureState following(ClusterId controllerId) {
         FeatureState current = own.state();
@@ -100,7 +104,8 @@ record ClusterSnapshot(
         long old = supported.values().stream().filter(FeatureLevel.V1::equals).count();
         long atLevelOne = old + states().filter(state -> state.stage() != Stage.JOINING).count();
         if (atLevelOne > 0) {
-            // One stray old node must not hold this node below the level of the others.
+            // Settle on level 1 only if most peers are at that level or all peers have reported
+            // theirs. A single outdated node must not keep this node below the level of the others.
             int peers = own.nodes().size() - 1;
             boolean isCertain = 2 * atLevelOne > peers || old + announced.size() > peers;
             return isCertain ? own.state().with(Stage.MEMBER, FeatureLevel.V1) : own.state();
@@ -115,14 +120,17 @@ record ClusterSnapshot(
                 : own.state();
     }
 
-    /** Returns the state that an operator's finalization leads to. */
+    /** Returns the state that results when an operator finalizes the upgrade. */
     FeatureState finalized() {
         boolean isStandalone = own.state().stage() == Stage.STANDALONE;
         return identity()
                 .with(isStandalone ? Stage.STANDALONE : Stage.FINALIZED, FeatureLevel.LATEST);
     }
 
-    /** Returns the state that holds the cluster's id, or else the winning proposal. */
+    /**
+     * Returns the oldest announced state that has a cluster id. If none has one, returns the state
+     * with the oldest proposed id.
+     */
     private FeatureState identity() {
         return states().filter(state -> state.clusterId().isPresent())
                 .min(FeatureState.OLDEST_FIRST)

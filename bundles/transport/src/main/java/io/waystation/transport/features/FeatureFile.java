@@ -23,7 +23,10 @@ final class FeatureFile {
     private static final List<String> EXISTING_DATA =
             List.of("groups", "controller", "management", "cluster-nodes");
 
-    /** A marker file that {@code waystation backup restore} leaves in a home that has never run. */
+    /**
+     * The marker file that {@code waystation backup restore} creates. It shows that no node has run
+     * on the restored data yet.
+     */
     private static final String NEW_NODE_MARKER = "new-node";
 
     private final Path data;
@@ -49,7 +52,8 @@ final class FeatureFile {
         try {
             return read().isEmpty() && !isNewNode();
         } catch (WaystationException e) {
-            // A file from a newer release is intact; its exception is the only one without a cause.
+            // Only the exception for a file from a newer release has no cause. Such a file is not
+            // damaged.
             return e.getCause() != null;
         }
     }

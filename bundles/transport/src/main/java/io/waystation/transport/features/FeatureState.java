@@ -23,7 +23,10 @@ record FeatureState(
         this(stage, level, id, createdMs, false);
     }
 
-    /** The creation time of a cluster of the first release, which recorded none. */
+    /**
+     * The placeholder creation time of a cluster that was created by the first release, which did
+     * not record the time.
+     */
     static final long FIRST_RELEASE_MS = 0;
 
     /**
@@ -83,7 +86,8 @@ record FeatureState(
                 + "\ncreatedMs="
                 + createdMs
                 + "\n"
-                // Repeating the id voids the confirmation if either copy is damaged.
+                // Store the confirmation as a second copy of the id. If either copy is damaged, the
+                // two differ and the id counts as unconfirmed.
                 + (isConfirmed ? "confirmedId=" + id + "\n" : "");
     }
 

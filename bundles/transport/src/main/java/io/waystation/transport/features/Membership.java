@@ -32,8 +32,8 @@ final class Membership {
     private static final String NOT_RECORDED = "MEMBERSHIP_NOT_RECORDED";
 
     /**
-     * The marker file that exists from a start without data until the cluster's controller has
-     * responded.
+     * The name of the marker file that is created when a member starts without its data. It is
+     * deleted once the cluster's controller has responded.
      */
     private static final String REJOINING = "rejoining";
 
@@ -74,14 +74,15 @@ final class Membership {
     }
 
     /**
-     * Reads the record and the stored state, and repairs the state from the record if only that
-     * file was lost. Call it once.
+     * Reads the membership record and the stored state. If only the state file was lost, it is
+     * restored from the record. Call this method once.
      *
      * @throws WaystationException if the state is inaccessible or of a newer release
      */
     Optional<FeatureState> load(FeatureFile stateFile, boolean isStandalone) {
         if (isStandalone || stateFile.isRestored()) {
-            // Joining or restoring starts a new membership.
+            // A standalone or restored node belongs to no cluster yet, so discard any earlier
+            // membership.
             delete(file);
             delete(marker);
             return readOrDiscard(stateFile);

@@ -46,7 +46,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int TASKS_MAX = 1_000;
 
-    /** The time allowed for reconciling unconfirmed ids before their difference raises an alarm. */
+    /** How long two nodes may have different unconfirmed cluster ids before an alarm is raised. */
     private static final long RECONCILE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeId self;
@@ -96,12 +96,14 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         StandaloneLogs logs = new StandaloneLogs(data);
         boolean joinsWithNewerLevel =
                 first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
-        // The logs of a node without a state were restored, possibly from a newer backup.
+        // Record the logs that may have a newer format than the cluster supports. They were written
+        // by a standalone node or, if there is no stored state, restored from a backup.
         if (joinsWithNewerLevel && (loaded.stage() == Stage.STANDALONE || stored.isEmpty())) {
             logs.record();
         }
         newerLogs = joinsWithNewerLevel ? logs.remaining() : List.of();
-        // A full disk must not prevent the start, but a level that was never stored is not used.
+        // Without a stored state, run at level 1 until the state has been written. The node can
+        // then start on a full disk without using a level that it has not stored.
         state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.V1);
         if (stored.equals(Optional.of(first))) {
             logState();
@@ -284,7 +286,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
                             && !next.clusterId().equals(membership.recordedId());
             tryMoveTo(next);
             if (isOtherCluster && next.equals(state)) {
-                // All nodes had lost their data, and have created a new cluster.
+                // The rejoin is complete: all nodes had lost their data, and they have now formed a
+                // new cluster.
                 membership.rejoined();
             }
         }
@@ -436,7 +439,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             long nowNs = environment.clock().monotonicNs();
             long sinceNs = conflictsSinceNs.computeIfAbsent(peer, _ -> nowNs);
             boolean isRefused = own.isConfirmed() && other.isConfirmed();
-            // A peer of the second release reconciles its id only after its upgrade.
+            // A peer below feature level 3 cannot reconcile its cluster id until it is upgraded, so
+            // a lasting difference raises no alarm.
             boolean canReconcile =
                     peers.supported()
                             .getOrDefault(peer, FeatureLevel.V1)

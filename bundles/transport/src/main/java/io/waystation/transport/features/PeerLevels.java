@@ -54,7 +54,8 @@ public final class PeerLevels {
         Connection connection = new Connection(supported, close);
         connections.put(peer, connection);
         if (!supported.isAtLeast(required())) {
-            // The level rose during the handshake.
+            // The required level was raised during the handshake, and this peer does not support
+            // it.
             close.run();
         }
         return () -> connections.remove(peer, connection);

@@ -12,14 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Records the groups whose logs a node brought into a cluster after writing them above level 1 as a
- * standalone node, or after restoring them from a backup. Nodes at a lower level must never receive
- * such a log. Not thread-safe.
+ * Records the broker groups whose logs a node brought with it when it joined a cluster. These logs
+ * were written above feature level 1 by a standalone node, or were restored from a backup. They
+ * must never be replicated to a node at a lower level. Not thread-safe.
  */
 record StandaloneLogs(Path data) {
     private static final String FILE = "standalone-groups";
 
-    /** The file that names the group whose data a join discards. */
+    /**
+     * The file that names the broker group whose data is discarded when this node joins a cluster.
+     */
     private static final String DISCARDED = "left-group";
 
     /** Records the groups that exist now. Call it when the node first starts in a cluster. */
@@ -33,7 +35,8 @@ record StandaloneLogs(Path data) {
             DurableFiles.replace(
                     data.resolve(FILE),
                     entries.map(entry -> entry.getFileName().toString())
-                            // Skip the retired directories, whose names have a suffix.
+                            // Skip the directories of stores that are no longer in use. Their names
+                            // have a suffix that starts with a dot.
                             .filter(name -> !name.contains(".") && !discarded.contains(name))
                             .collect(Collectors.joining("\n")));
         } catch (IOException e) {

@@ -48,8 +48,8 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdog.class);
 
     /**
-     * Matches the channels to suspend: those of the strategies, the Raft groups, the controller,
-     * and the election of the node that sends notifications.
+     * Matches the names of the channels to suspend. These carry the replication strategies, the
+     * Raft groups, the controller, and the election of the node that sends alert notifications.
      */
     private static final Predicate<String> SUSPENDED =
             Pattern.compile("group/.*|log\\d+-.*|controller|mastership|duty-.*").asMatchPredicate();
@@ -84,7 +84,9 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     /** The tick number of each peer's latest unanswered request. */
     private final Map<NodeId, Long> requests = new ConcurrentHashMap<>();
 
-    /** The tick number of the latest request that each peer has confirmed. */
+    /**
+     * For each peer, the tick number of the latest health request that it has answered as healthy.
+     */
     private final Map<NodeId, Long> confirmed = new ConcurrentHashMap<>();
 
     private volatile Wait longest = Wait.NONE;

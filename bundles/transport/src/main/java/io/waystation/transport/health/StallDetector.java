@@ -60,7 +60,10 @@ final class StallDetector {
         return activities;
     }
 
-    /** Keeps one empty task in an executor's queue. */
+    /**
+     * Detects a blocked executor by keeping one no-op task in its queue and checking whether the
+     * task has run.
+     */
     private static final class Ping {
         private volatile boolean isQueued;
         private long completed;

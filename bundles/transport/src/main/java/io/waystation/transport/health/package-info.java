@@ -1,7 +1,7 @@
 /**
  * Detects a stalled disk, and withdraws the node from replication and elections while the stall
- * lasts. The other nodes see a network partition, so every strategy and the controller fail over by
- * their usual rules.
+ * lasts. To the other nodes this looks like a network partition, so the broker groups and the
+ * controller fail over as usual.
  */
 @NullMarked
 package io.waystation.transport.health;

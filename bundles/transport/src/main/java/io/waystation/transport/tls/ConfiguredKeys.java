@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The identity and the authorities that the operator configured for this node; both optional. */
+/**
+ * The certificate and key, and the trusted CAs, that the operator configured for this node. Both
+ * are optional.
+ */
 record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trust) {
     private static final String SETTING = NodeReport.CONFIGURED;
 
@@ -71,7 +74,8 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
                             + " node");
         }
         try {
-            // Both ends are checked as servers: many CAs issue no certificates for client use.
+            // Validate every peer's certificate as a server certificate, because many CAs do not
+            // issue certificates for client authentication.
             TlsContexts.trustManager(() -> trust)
                     .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return Optional.empty();

@@ -21,9 +21,9 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Provides TLS 1.3 between nodes. Both ends present their certificates and then prove the cluster
- * secret with a proof that is bound to the session. This also admits a node that does not have the
- * cluster CA yet. Used on the transport's I/O thread.
+ * Provides TLS 1.3 between nodes. Both ends present their certificates. Each then proves that it
+ * has the cluster secret, with a proof that is bound to the TLS session. A node that does not have
+ * the cluster CA yet can therefore also connect. Used on the transport's I/O thread.
  */
 public final class PeerTls {
     private static final String BINDING_LABEL = "EXPORTER-Channel-Binding";
@@ -39,7 +39,8 @@ public final class PeerTls {
     }
 
     /**
-     * Returns the behavior of a node without certificates: it uses TLS only if a peer requires it.
+     * Returns an instance for a node without certificates, which uses TLS only if a peer requires
+     * it.
      */
     public static PeerTls disabled() {
         return new PeerTls(NodeTls.disabled(), chain -> Optional.empty());
@@ -88,7 +89,8 @@ public final class PeerTls {
     private static final class DeferredTrust implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) {
-            // The peer is authenticated after the TLS handshake, before any frame.
+            // Accept any certificate here. The peer is authenticated after the TLS handshake,
+            // before any frame is exchanged.
         }
 
         @Override

@@ -26,9 +26,9 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
     /**
      * The cluster CA.
      *
-     * @param lineage identifies the CA and all of its successors
-     * @param clusteredMs when the lineage was first used in a cluster; 0 until then
-     * @param isShared whether a second node has had this lineage
+     * @param lineage an id that the CA shares with all CAs that replace it by rotation
+     * @param clusteredMs when a CA of this lineage was first used in a cluster; 0 until then
+     * @param isShared whether a second node has had a CA of this lineage
      * @param revision orders changes within the lineage
      */
     record Authority(
@@ -39,8 +39,8 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
             TlsIdentity current,
             @Nullable TlsIdentity next) {
         /**
-         * Orders unrelated CAs. A new or wiped node creates a CA before it contacts the cluster,
-         * and that CA must lose to the cluster's.
+         * Orders CAs of different lineages by precedence. A new or wiped node creates its own CA
+         * before it contacts the cluster, and the cluster's CA must take precedence over it.
          */
         private static final Comparator<Authority> SENIORITY =
                 Comparator.comparing(Authority::isShared)

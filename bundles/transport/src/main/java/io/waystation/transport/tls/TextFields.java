@@ -43,7 +43,7 @@ final class TextFields {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        // Without the date comment, equal values give equal text.
+        // Strip the date comment that Properties writes, so that equal values produce equal text.
         return text.toString().replaceFirst("^#.*\\R", "");
     }
 }

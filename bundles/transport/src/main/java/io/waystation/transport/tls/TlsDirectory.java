@@ -71,7 +71,7 @@ final class TlsDirectory {
         try {
             writeState(state);
         } catch (WaystationException e) {
-            // A full disk must not prevent the start.
+            // Only log the failure, because a full disk must not prevent the node from starting.
             LOG.warn("{}", e.getMessage());
         }
         return state;

@@ -125,7 +125,8 @@ public final class TlsService implements NodeTls, AutoCloseable {
         boolean isEnabled = mode != TlsPolicy.DISABLED;
         SharedState state =
                 desired == null && isEnabled ? SharedState.initial(createAuthority()) : desired;
-        // A CA that was created during setup gains seniority only once it is used.
+        // Mark the CA as used in a cluster only once TLS is enabled or its mode has been set. Until
+        // then, a CA that was created during setup must not take precedence over other CAs.
         if (state != null && !setup.isStandalone() && (isEnabled || state.modeRevision() > 0)) {
             state = state.clustered(clock.millis());
         }
@@ -221,7 +222,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
     public SSLContext context() {
         SSLContext created = context;
         if (created == null) {
-            // Racing threads create equivalent contexts.
+            // No lock is needed, because threads that race here create equivalent contexts.
             created = TlsContexts.create(this::identity, () -> view.trusted());
             context = created;
         }

@@ -13,7 +13,10 @@ import java.util.function.Function;
  */
 final class JsonObject {
 
-    /** Keys are strings, or objects where fastjson writes one. */
+    /**
+     * The fields by key. A key is usually a string, but RocketMQ's fastjson library also writes
+     * objects as keys.
+     */
     private final Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
 
     void put(Object key, @Nullable Object value) {

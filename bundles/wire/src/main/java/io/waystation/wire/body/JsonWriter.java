@@ -170,7 +170,10 @@ final class JsonWriter {
         void write(T value, JsonWriter out);
     }
 
-    /** Writes one whole value: {@link JsonWriter#number} or {@link JsonWriter#inObject}. */
+    /**
+     * Writes one complete value by calling {@link JsonWriter#number} or {@link
+     * JsonWriter#inObject}.
+     */
     interface ValueWriter<T> {
         void write(T value, JsonWriter out);
     }

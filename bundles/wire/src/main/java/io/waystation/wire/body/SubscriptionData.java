@@ -68,7 +68,8 @@ public final class SubscriptionData {
 
     static SubscriptionData decode(JsonObject in) {
         List<String> tags = in.texts("tagsSet");
-        // The hashes that the C++ and Go clients send can differ from Java's.
+        // Recompute the hashes from the tags, because those that the C++ and Go clients send can
+        // differ from Java's.
         List<Integer> hashes =
                 tags.isEmpty()
                         ? in.ints("codeSet")

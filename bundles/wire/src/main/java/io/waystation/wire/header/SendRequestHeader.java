@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * Header of SEND_MESSAGE and SEND_REPLY_MESSAGE (full field names), SEND_MESSAGE_V2,
- * SEND_BATCH_MESSAGE and SEND_REPLY_MESSAGE_V2 (one letter each).
+ * Header of the five send requests. SEND_MESSAGE and SEND_REPLY_MESSAGE use full field names.
+ * SEND_MESSAGE_V2, SEND_BATCH_MESSAGE and SEND_REPLY_MESSAGE_V2 use one-letter names.
  */
 public final class SendRequestHeader {
 
@@ -57,7 +57,8 @@ public final class SendRequestHeader {
         unitMode = in.optionalBoolean(name[10], false);
         maxReconsumeTimes = in.optionalInt(name[11], -1);
         batch = in.optionalBoolean(name[12], false) || in.code() == RequestCode.SEND_BATCH_MESSAGE;
-        // Clients use the short name, the full one or both.
+        // Clients send the broker name under the one-letter field name, under "bname", or under
+        // both.
         String shortName = in.optionalText(name[13]);
         brokerName = shortName == null ? in.optionalText("bname") : shortName;
     }

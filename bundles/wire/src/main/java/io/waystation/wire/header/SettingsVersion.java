@@ -1,8 +1,9 @@
 package io.waystation.wire.header;
 
 /**
- * The Waystation-specific header fields that make requests for all topic or consumer group settings
- * conditional, so that an unchanged table is not resent. RocketMQ's brokers ignore them.
+ * The Waystation-specific header fields for fetching all topic or consumer group settings
+ * conditionally. They let the broker omit a table that has not changed. RocketMQ's brokers ignore
+ * them.
  */
 public final class SettingsVersion {
 

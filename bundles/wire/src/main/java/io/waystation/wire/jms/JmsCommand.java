@@ -1,28 +1,44 @@
 package io.waystation.wire.jms;
 
 /**
- * The commands of {@link JmsOperation#MANAGE}. Arguments without a field of their own, and the
- * attributes of listed items, are in {@code PROPERTIES} under their names in the HTTP API. While a
- * response has a {@code CURSOR} or {@code CONTINUATION}, repeat the request with it.
+ * The commands of {@link JmsOperation#MANAGE}. Upper-case names denote {@link JmsField}s. Other
+ * arguments, and the attributes of listed items, are sent in {@code PROPERTIES} under the names
+ * that the HTTP API uses. If a response has a {@code CURSOR} or {@code CONTINUATION}, the client
+ * repeats the request with that field to continue.
  */
 public enum JmsCommand {
-    /** Returns all destinations as {@code ITEMS}, or one: {@code [DESTINATION]}. */
+    /**
+     * Lists the destinations in the response field {@code ITEMS}. The optional request field {@code
+     * DESTINATION} selects a single one.
+     */
     LIST_DESTINATIONS,
-    /** Creates or configures a destination: {@code DESTINATION} and the settings to change. */
+    /**
+     * Creates or configures a destination. The request has the field {@code DESTINATION} and the
+     * settings to change.
+     */
     PUT_DESTINATION,
-    /** Deletes a destination that has no consumers: {@code DESTINATION}. */
+    /**
+     * Deletes the destination in the request field {@code DESTINATION}. It must have no consumers.
+     */
     DELETE_DESTINATION,
-    /** Returns the subscriptions to topics as {@code ITEMS}. */
+    /** Lists the topic subscriptions in the response field {@code ITEMS}. */
     LIST_SUBSCRIPTIONS,
-    /** Deletes a durable subscription that has no consumers: {@code id}. */
+    /**
+     * Deletes the durable subscription that the argument {@code id} identifies. It must have no
+     * consumers.
+     */
     DELETE_SUBSCRIPTION,
     /** Reads a page of a queue, like {@link JmsOperation#BROWSE}. */
     BROWSE,
-    /** Deletes queued messages: {@code DESTINATION, [SELECTOR]}. Returns {@code COUNT}. */
+    /**
+     * Deletes the messages of the queue in the request field {@code DESTINATION}, optionally
+     * filtered by {@code SELECTOR}. The response field {@code COUNT} is the number of affected
+     * messages.
+     */
     PURGE,
     /**
-     * Moves a queue's messages to the queue {@code target}. Otherwise it has the fields of {@link
-     * #PURGE}.
+     * Moves a queue's messages to the queue that the argument {@code target} names. The other
+     * fields are those of {@link #PURGE}.
      */
     MOVE,
     /**
@@ -30,20 +46,23 @@ public enum JmsCommand {
      * #PURGE}.
      */
     RETRY,
-    /** Returns the XA branches in doubt as {@code ITEMS}. */
+    /** Lists the in-doubt XA branches in the response field {@code ITEMS}. */
     LIST_TRANSACTIONS,
-    /** Commits a prepared branch heuristically: {@code XID}. */
+    /** Heuristically commits the prepared XA branch in the request field {@code XID}. */
     COMMIT_TRANSACTION,
-    /** Rolls a prepared branch back heuristically: {@code XID}. */
+    /** Heuristically rolls back the prepared XA branch in the request field {@code XID}. */
     ROLLBACK_TRANSACTION,
-    /** Forgets a heuristically completed branch: {@code XID}. */
+    /** Forgets the heuristically completed XA branch in the request field {@code XID}. */
     FORGET_TRANSACTION,
 
     /**
-     * Publishes message number {@code CURSOR} of the quarantined {@code tail} unless that has been
-     * done: {@code [MESSAGES]} with one envelope. Returns as {@code COUNT} the first number that is
-     * still due. A large body is sent beforehand, in requests with a full chunk as {@code BODY} and
-     * its offset as {@code COUNT}; the envelope then has a {@code BODY_LENGTH}.
+     * Republishes one quarantined message, unless it has been republished already. The argument
+     * {@code tail} identifies the quarantined log tail, and {@code CURSOR} is the message's index
+     * in it. The optional field {@code MESSAGES} holds the message's envelope. The response field
+     * {@code COUNT} is the index of the next message to republish.
+     *
+     * <p>A large body is uploaded first, in separate requests. Each has a full chunk in {@code
+     * BODY} and the chunk's offset in {@code COUNT}. The envelope then has a {@code BODY_LENGTH}.
      */
     REPUBLISH
 }

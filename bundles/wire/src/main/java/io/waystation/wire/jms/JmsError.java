@@ -5,47 +5,59 @@ import io.waystation.wire.WireException;
 
 /** The error codes of JMS responses, with the exception that an application should see. */
 public enum JmsError {
-    /** The outcome is unknown and the socket is no longer usable: reconnect and send again. */
+    /**
+     * The outcome is unknown and the socket is no longer usable. The client must reconnect and
+     * resend the request.
+     */
     RECONNECT(ResponseCode.SERVICE_NOT_AVAILABLE),
-    /** The broker is too old or its upgrade is not finalized: {@code JMSException}. */
+    /** The broker is too old or its upgrade is not finalized. Reported as {@code JMSException}. */
     UNSUPPORTED(ResponseCode.REQUEST_CODE_NOT_SUPPORTED),
-    /** The user lacks a permission or is not authenticated: {@code JMSSecurityException}. */
+    /**
+     * The user lacks a permission or is not authenticated. Reported as {@code
+     * JMSSecurityException}.
+     */
     SECURITY(ResponseCode.NO_PERMISSION),
-    /** The request is malformed: {@code JMSException}, {@code XAER_INVAL}. */
+    /** The request is malformed. Reported as {@code JMSException} or {@code XAER_INVAL}. */
     INVALID_REQUEST(ResponseCode.INVALID_PARAMETER),
-    /** Any other failure: {@code JMSException}, {@code XAER_RMFAIL}. */
+    /**
+     * A failure that has no more specific code. Reported as {@code JMSException} or {@code
+     * XAER_RMFAIL}.
+     */
     INTERNAL(ResponseCode.SYSTEM_ERROR),
     /** The connection cannot be resumed. The outcome of its unanswered requests is unknown. */
     CONNECTION_UNKNOWN(21000),
-    /** The client id is invalid or in use: {@code InvalidClientIDException}. */
+    /** The client id is invalid or in use. Reported as {@code InvalidClientIDException}. */
     INVALID_CLIENT_ID(21001),
-    /** No such destination or durable subscription: {@code InvalidDestinationException}. */
+    /**
+     * The destination or durable subscription does not exist. Reported as {@code
+     * InvalidDestinationException}.
+     */
     INVALID_DESTINATION(21002),
-    /** The message selector is invalid: {@code InvalidSelectorException}. */
+    /** The message selector is invalid. Reported as {@code InvalidSelectorException}. */
     INVALID_SELECTOR(21003),
     /**
-     * The request is not allowed in the current state: {@code IllegalStateException}, {@code
-     * XAER_PROTO}.
+     * The request is not allowed in the current state. Reported as {@code IllegalStateException} or
+     * {@code XAER_PROTO}.
      */
     ILLEGAL_STATE(21004),
     /** The destination or disk is full; a new request may succeed later. */
     FULL(21005),
-    /** A size or count limit was exceeded: {@code ResourceAllocationException}. */
+    /** A size or count limit was exceeded. Reported as {@code ResourceAllocationException}. */
     LIMIT_EXCEEDED(21006),
     /**
-     * The transaction was rolled back: {@code TransactionRolledBackException}, {@code
+     * The transaction was rolled back. Reported as {@code TransactionRolledBackException} or {@code
      * XA_RBROLLBACK}.
      */
     ROLLED_BACK(21007),
-    /** The message whose chunk was requested is no longer there. */
+    /** A body chunk was requested for a message that is no longer available. */
     MESSAGE_GONE(21008),
-    /** The XA branch is unknown: {@code XAER_NOTA}. */
+    /** The XA branch is unknown. Reported as {@code XAER_NOTA}. */
     XID_UNKNOWN(21009),
-    /** The XA branch already exists: {@code XAER_DUPID}. */
+    /** The XA branch already exists. Reported as {@code XAER_DUPID}. */
     XID_DUPLICATE(21010),
-    /** The XA branch was committed heuristically: {@code XA_HEURCOM}. */
+    /** The XA branch was committed heuristically. Reported as {@code XA_HEURCOM}. */
     HEURISTIC_COMMIT(21011),
-    /** The XA branch was rolled back heuristically: {@code XA_HEURRB}. */
+    /** The XA branch was rolled back heuristically. Reported as {@code XA_HEURRB}. */
     HEURISTIC_ROLLBACK(21012);
 
     private final int code;

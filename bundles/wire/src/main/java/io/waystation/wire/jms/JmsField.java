@@ -39,7 +39,10 @@ public final class JmsField<T> {
     /** {@code JMSExpiration}; absent or 0 for never. */
     public static final JmsField<Long> EXPIRATION = define(6, "EXPIRATION", FieldType.LONG);
 
-    /** {@code JMSDeliveryTime}. Set it only for a delay, so that clock skew delays nothing else. */
+    /**
+     * The {@code JMSDeliveryTime} header. Set it only on a delayed message, so that clock skew
+     * cannot delay other messages.
+     */
     public static final JmsField<Long> DELIVERY_TIME = define(7, "DELIVERY_TIME", FieldType.LONG);
 
     /** {@code JMSCorrelationID}; bytes are stored as Latin-1 text. */
@@ -62,7 +65,7 @@ public final class JmsField<T> {
     /** A body or chunk; absent for a null body. */
     public static final JmsField<byte[]> BODY = define(14, "BODY", FieldType.BYTES);
 
-    /** The number of the upload that holds a chunked body. */
+    /** The client-assigned number of the upload that holds a body sent in chunks. */
     public static final JmsField<Long> UPLOAD = define(15, "UPLOAD", FieldType.LONG);
 
     /** The total size of a chunked body in bytes. */
@@ -91,10 +94,10 @@ public final class JmsField<T> {
     /** The JMS client id. */
     public static final JmsField<String> CLIENT_ID = define(36, "CLIENT_ID", FieldType.TEXT);
 
-    /** The number of a consumer. */
+    /** The client-assigned number that identifies a consumer within its connection. */
     public static final JmsField<Long> CONSUMER = define(37, "CONSUMER", FieldType.LONG);
 
-    /** The number of a transaction that has staged messages. */
+    /** The client-assigned number of a transaction whose messages are staged on the broker. */
     public static final JmsField<Long> TRANSACTION = define(38, "TRANSACTION", FieldType.LONG);
 
     /** An encoded envelope. */
@@ -113,7 +116,10 @@ public final class JmsField<T> {
     /** Delivery ids. */
     public static final JmsField<long[]> DELIVERY_IDS = define(43, "DELIVERY_IDS", FieldType.LONGS);
 
-    /** The highest delivery id that the client keeps; absent or 0 for none. */
+    /**
+     * The highest delivery id that the client keeps. The broker requeues later deliveries. Absent
+     * or 0 if the client keeps none.
+     */
     public static final JmsField<Long> LAST_DELIVERY = define(44, "LAST_DELIVERY", FieldType.LONG);
 
     /** {@code JMSXDeliveryCount}: 1 for the first delivery. */
@@ -165,7 +171,7 @@ public final class JmsField<T> {
     /** The timeout of an unprepared XA branch; absent or 0 for five minutes. */
     public static final JmsField<Long> TIMEOUT_MS = define(60, "TIMEOUT_MS", FieldType.LONG);
 
-    /** The opaque progress of a management command. */
+    /** An opaque token with which the client continues an unfinished management command. */
     public static final JmsField<long[]> CONTINUATION = define(61, "CONTINUATION", FieldType.LONGS);
 
     final int tag;

@@ -6,14 +6,16 @@ import io.waystation.wire.Serialization;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of the JMS protocol. Each lists its {@linkplain JmsField fields}, optional ones in
- * brackets. A response has no fields unless stated. A failed request has no effect unless stated.
+ * The requests of the JMS protocol. Each constant lists its {@linkplain JmsField request fields}. A
+ * response has no fields unless stated. A failed request has no effect unless stated.
  */
 public enum JmsOperation {
     /**
-     * Opens or resumes a connection: {@code CONNECTION, ATTEMPT, [EPOCH, LAST_DELIVERY, SEQUENCE]}.
-     * The sequence is the highest that succeeded; a broker that has lost it starts a new epoch.
-     * Returns {@code EPOCH} and {@code NAME}, which identifies the XA resource manager.
+     * Opens or resumes a connection. The request fields are {@code CONNECTION} and {@code ATTEMPT},
+     * and optionally {@code EPOCH}, {@code LAST_DELIVERY} and {@code SEQUENCE}. {@code SEQUENCE} is
+     * the highest sequence number that succeeded; a broker that has no record of it starts a new
+     * epoch. The response has {@code EPOCH} and {@code NAME}, which identifies the XA resource
+     * manager.
      */
     CONNECT(21000, false),
 
@@ -27,135 +29,166 @@ public enum JmsOperation {
      */
     DISCONNECT(21002, false),
 
-    /** Claims a client id: {@code CLIENT_ID}. */
+    /** Claims the client id in the request field {@code CLIENT_ID}. */
     SET_CLIENT_ID(21003, true),
 
     /**
-     * Ensures that a destination exists: {@code DESTINATION}. A temporary one, whose unique name
-     * the client chooses, belongs to this connection. Others are created as on first use, if
-     * allowed.
+     * Ensures that the destination in the request field {@code DESTINATION} exists. A temporary
+     * destination has a unique name that the client chooses, and belongs to this connection. Any
+     * other destination is created only if automatic creation is allowed.
      */
     CREATE_DESTINATION(21004, true),
 
-    /** Deletes a temporary destination of this connection, if it exists: {@code DESTINATION}. */
+    /**
+     * Deletes the temporary destination in the request field {@code DESTINATION}, if it exists. It
+     * must belong to this connection.
+     */
     DELETE_DESTINATION(21005, true),
 
     /**
-     * Sends messages, all or none: {@code MESSAGES, [TRANSACTION]}. With a transaction number they
-     * are staged until {@code COMMIT} or {@code XA_END}.
+     * Sends the messages in the request field {@code MESSAGES} atomically. If the optional field
+     * {@code TRANSACTION} is set, the broker stages them until {@code COMMIT} or {@code XA_END}.
      */
     SEND(21006, true),
 
     /**
-     * Appends a chunk, of at least 64 KiB unless it is the last, to an upload: {@code UPLOAD, BODY,
-     * [DESTINATION]}. Without {@code BODY} it discards the upload, which the client should do when
-     * the message could not be sent.
+     * Appends a chunk of a large body to an upload. The request fields are {@code UPLOAD}, {@code
+     * BODY} and optionally {@code DESTINATION}. Every chunk except the last must have at least 64
+     * KiB. A request without {@code BODY} discards the upload; the client should send one if it
+     * could not send the message.
      */
     WRITE_CHUNK(21007, true),
 
     /**
-     * Reads a chunk: {@code INDEX} and either {@code DELIVERY_ID} or, for a browsed message, {@code
-     * DESTINATION, CURSOR}. Returns {@code BODY}.
+     * Reads a chunk of a large body. The request has the field {@code INDEX}, and identifies the
+     * message by {@code DELIVERY_ID} or, for a browsed message, by {@code DESTINATION} and {@code
+     * CURSOR}. The response has the chunk in {@code BODY}.
      */
     READ_CHUNK(21008, false),
 
     /**
-     * Opens a consumer without credit: {@code CONSUMER, DESTINATION, [SELECTOR]}, and for a topic
-     * {@code [NAME, DURABLE, SHARED, NO_LOCAL]}.
+     * Opens a consumer, which initially has no credit. The request fields are {@code CONSUMER},
+     * {@code DESTINATION} and optionally {@code SELECTOR}. For a topic, {@code NAME}, {@code
+     * DURABLE}, {@code SHARED} and {@code NO_LOCAL} may also be set.
      */
     OPEN_CONSUMER(21009, true),
 
     /**
-     * Recalls prefetched messages like {@link #RECALL}, and closes the consumer: {@code CONSUMER,
-     * [LAST_DELIVERY]}.
+     * Requeues a consumer's prefetched messages like {@link #RECALL}, and closes the consumer. The
+     * request fields are {@code CONSUMER} and optionally {@code LAST_DELIVERY}.
      */
     CLOSE_CONSUMER(21010, true),
 
     /**
-     * Adds credit: {@code CONSUMER, [COUNT, BYTES, DRAIN]}. The broker delivers while both credits
-     * are positive; a delivery costs 1 and the length of its envelope. Usually one-way. Otherwise
-     * the response follows the deliveries, once the credit is used up or no message is available,
-     * as {@code receiveNoWait} needs. With {@code DRAIN} both credits are then set to zero.
+     * Grants flow-control credit to a consumer. The request fields are {@code CONSUMER} and
+     * optionally {@code COUNT}, {@code BYTES} and {@code DRAIN}. The broker delivers while both the
+     * message credit and the byte credit are positive. Each delivery uses one message and the
+     * length of its envelope.
+     *
+     * <p>The request is usually one-way. If it is not, the broker responds after the deliveries,
+     * once the credit is used up or no message is available; {@code receiveNoWait} relies on this.
+     * With {@code DRAIN}, both credits are then set to zero.
      */
     FLOW(21011, false),
 
     /**
-     * Takes back prefetched messages: {@code CONSUMER, [LAST_DELIVERY]}. Sets the credit to zero
-     * and returns, uncounted, the consumer's deliveries after the last one that the application
-     * saw. The client discards its buffer and all deliveries for the consumer until the response.
+     * Returns a consumer's prefetched messages to the broker. The request fields are {@code
+     * CONSUMER} and optionally {@code LAST_DELIVERY}, the last delivery that the application saw.
+     * The broker sets the credit to zero, and requeues the later deliveries without increasing
+     * their delivery count. The client discards its buffer, and ignores deliveries for the consumer
+     * until the response arrives.
      */
     RECALL(21012, true),
 
     /**
-     * Pushes messages from the broker, one-way: {@code ITEMS}, each with {@code CONSUMER,
-     * DELIVERY_ID, DELIVERY_COUNT, MESSAGE, [EXPIRATION]}. This expiration overrides the
-     * envelope's, since dead letters do not expire. The client acknowledges messages that expire in
-     * its buffer.
+     * Pushes messages from the broker to the client, as a one-way request. Each element of the
+     * field {@code ITEMS} has {@code CONSUMER}, {@code DELIVERY_ID}, {@code DELIVERY_COUNT}, {@code
+     * MESSAGE} and optionally {@code EXPIRATION}. This expiration overrides the envelope's, because
+     * dead letters do not expire. The client acknowledges messages that expire in its buffer.
      */
     DELIVER(21013, false),
 
     /**
-     * Acknowledges deliveries: {@code DELIVERY_IDS}. May be one-way. Fails with {@link
-     * JmsError#ILLEGAL_STATE} if the connection does not hold one; the others are acknowledged.
+     * Acknowledges the deliveries in the request field {@code DELIVERY_IDS}. The request may be
+     * one-way. If the connection does not hold one of the deliveries, the request fails with {@link
+     * JmsError#ILLEGAL_STATE}, but the other deliveries are still acknowledged.
      */
     ACKNOWLEDGE(21014, true),
 
     /**
-     * Commits atomically: {@code [TRANSACTION, COUNT, MESSAGES, DELIVERY_IDS]}. {@code COUNT} is
-     * the number of messages staged by {@code SEND}; {@code MESSAGES} follow them, so a small
-     * transaction is one request. {@link JmsError#ROLLED_BACK} means that the broker did a {@code
-     * ROLLBACK} instead; after any other error the client must send one.
+     * Commits sent messages and acknowledgements atomically. The request fields {@code
+     * TRANSACTION}, {@code COUNT}, {@code MESSAGES} and {@code DELIVERY_IDS} are all optional.
+     * {@code COUNT} is the number of messages staged by {@code SEND}. {@code MESSAGES} are appended
+     * after the staged ones, so a small transaction needs only this request. {@link
+     * JmsError#ROLLED_BACK} means that the broker rolled the transaction back instead. After any
+     * other error, the client must send {@code ROLLBACK}.
      */
     COMMIT(21015, true),
 
     /**
-     * Discards staged messages and returns deliveries as failed, which raises their delivery count
-     * or dead-letters them: {@code [TRANSACTION, DELIVERY_IDS]}. Unknown ids are ignored.
+     * Discards staged messages and marks deliveries as failed, which increases their delivery count
+     * or moves them to the dead-letter queue. The request fields {@code TRANSACTION} and {@code
+     * DELIVERY_IDS} are optional. Unknown ids are ignored.
      */
     ROLLBACK(21016, true),
 
-    /** Deletes a durable subscription of the connection's client id: {@code NAME}. */
+    /**
+     * Deletes a durable subscription of the connection's client id. The request field {@code NAME}
+     * is the subscription's name.
+     */
     UNSUBSCRIBE(21017, true),
 
     /**
-     * Reads a page of a queue: {@code DESTINATION, [SELECTOR, CURSOR, COUNT]}. Returns {@code
-     * ITEMS}, each with {@code MESSAGE, DELIVERY_COUNT, CURSOR}, and, unless the end was reached,
+     * Reads a page of a queue. The request fields are {@code DESTINATION} and optionally {@code
+     * SELECTOR}, {@code CURSOR} and {@code COUNT}. The response has {@code ITEMS}, each with {@code
+     * MESSAGE}, {@code DELIVERY_COUNT} and {@code CURSOR}. Unless the end was reached, it also has
      * the {@code CURSOR} of the next page. A page may be empty before the end.
      */
     BROWSE(21018, false),
 
     /**
-     * Starts an XA branch, or with {@code JOIN} joins or resumes it: {@code XID, [JOIN,
-     * TIMEOUT_MS]}. Until it is prepared, a branch is rolled back when it times out or the
-     * connection that started it is lost.
+     * Starts an XA branch or, if {@code JOIN} is set, joins or resumes it. The request fields are
+     * {@code XID} and optionally {@code JOIN} and {@code TIMEOUT_MS}. Until it is prepared, a
+     * branch is rolled back when it times out or the connection that started it is lost.
      */
     XA_START(21019, true),
 
     /**
-     * Moves work to a branch: {@code XID, [FAILED]} and the fields of {@link #COMMIT}. With {@code
-     * FAILED}, or on {@link JmsError#ROLLED_BACK}, the work and the branch are rolled back.
+     * Adds a session's sent messages and acknowledgements to an XA branch. The request has {@code
+     * XID}, optionally {@code FAILED}, and the fields of {@link #COMMIT}. If {@code FAILED} is set
+     * or the response is {@link JmsError#ROLLED_BACK}, both this work and the branch are rolled
+     * back.
      */
     XA_END(21020, true),
 
     /**
-     * Prepares a branch: {@code XID}. Prepare, commit, rollback, forget and recover work from any
-     * connection.
+     * Prepares the XA branch in the request field {@code XID}. Any connection may prepare, commit,
+     * roll back, forget or recover a branch.
      */
     XA_PREPARE(21021, true),
 
-    /** Commits a branch: {@code XID, [ONE_PHASE]}. */
+    /**
+     * Commits the XA branch in the request field {@code XID}. The optional field {@code ONE_PHASE}
+     * requests a one-phase commit.
+     */
     XA_COMMIT(21022, true),
 
-    /** Rolls a branch back: {@code XID}. */
+    /** Rolls back the XA branch in the request field {@code XID}. */
     XA_ROLLBACK(21023, true),
 
-    /** Forgets a heuristically completed branch: {@code XID}. */
+    /** Forgets the heuristically completed XA branch in the request field {@code XID}. */
     XA_FORGET(21024, true),
 
-    /** Returns {@code ITEMS} with the {@code XID} of prepared and heuristically ended branches. */
+    /**
+     * Lists the prepared and heuristically completed XA branches. Each element of the response
+     * field {@code ITEMS} has an {@code XID}.
+     */
     XA_RECOVER(21025, false),
 
-    /** Runs the {@link JmsCommand} in {@code NAME}. For administrators; needs no connection. */
+    /**
+     * Runs the {@link JmsCommand} that the request field {@code NAME} names. It is for
+     * administrators, and needs no preceding {@code CONNECT}.
+     */
     MANAGE(21026, false);
 
     private static final JmsOperation[] ALL = values();
@@ -179,7 +212,10 @@ public enum JmsOperation {
         return code;
     }
 
-    /** Returns whether a {@code SEQUENCE} makes this request take effect only once. */
+    /**
+     * Returns whether the broker deduplicates this request by its {@code SEQUENCE} field, so that a
+     * retry takes effect only once.
+     */
     public boolean isSequenced() {
         return isSequenced;
     }

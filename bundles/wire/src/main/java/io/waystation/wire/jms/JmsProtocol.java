@@ -2,13 +2,16 @@ package io.waystation.wire.jms;
 
 /** Names, limits and timeouts of the JMS protocol. */
 public final class JmsProtocol {
-    /** The topic whose route leads to the home group. It holds no messages. */
+    /**
+     * The topic whose route identifies the broker group that holds all JMS destinations. The topic
+     * itself holds no messages.
+     */
     public static final String HOME_TOPIC = "rmq_sys_JMS_HOME";
 
     /** The queue that receives messages whose delivery failed too often. */
     public static final String DEAD_LETTER_QUEUE = "DLQ";
 
-    /** The priority of a message that states none. */
+    /** The priority of a message that does not specify one. */
     public static final int DEFAULT_PRIORITY = 4;
 
     /** Maximum length of a destination name, subscription name or client id. */
@@ -38,19 +41,25 @@ public final class JmsProtocol {
      */
     public static final int TRANSACTION_SIZE_MAX = 50_000;
 
-    /** Number of most recent sequences whose outcome the broker remembers. */
+    /**
+     * The number of most recent requests per connection whose outcome the broker retains for
+     * deduplication.
+     */
     public static final int SEQUENCE_WINDOW = 4096;
 
-    /** A connection that sends nothing for this long loses its resources. */
+    /**
+     * The time without any request after which the broker expires a connection and frees its
+     * resources.
+     */
     public static final long HEARTBEAT_TIMEOUT_MS = 30_000;
 
-    /** Time to reconnect after the master saw the socket close. */
+    /** How long a client has to reconnect after the master detects that its socket has closed. */
     public static final long RECONNECT_GRACE_MS = 2_000;
 
-    /** Time to reconnect after a new master took over. */
+    /** How long a client has to reconnect after a new master takes over. */
     public static final long FAILOVER_GRACE_MS = 15_000;
 
-    /** How long the request outcomes of a lost connection are remembered. */
+    /** How long the broker retains the request outcomes of a lost connection for deduplication. */
     public static final long OUTCOME_RETENTION_MS = 24 * 3_600_000L;
 
     private JmsProtocol() {}

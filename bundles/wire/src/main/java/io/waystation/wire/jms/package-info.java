@@ -6,45 +6,45 @@
  *
  * <h2>Finding the broker</h2>
  *
- * All destinations live on one broker group, the <em>home group</em>. The client requests (and
- * watches) the route of {@link JmsProtocol#HOME_TOPIC} from a name server and connects to broker id
- * 0 of the group in it. Without a route or a master it retries. Requests are signed with {@link
- * io.waystation.wire.Credentials} like any other.
+ * <p>All destinations are stored on one broker group, the <em>home group</em>. The client requests
+ * (and watches) the route of {@link JmsProtocol#HOME_TOPIC} from a name server and connects to
+ * broker id 0 of the group in it. Without a route or a master it retries. Requests are signed with
+ * {@link io.waystation.wire.Credentials} like any other.
  *
  * <h2>Connections</h2>
  *
- * Each JMS connection has its own socket, on which the first request is {@code CONNECT}. The broker
- * does not know JMS sessions: the client chooses numbers for consumers, transactions and uploads,
- * never reused within the connection, and acknowledges deliveries by id. Requests may be pipelined
- * and are executed in order. Responses and deliveries are sent in the order in which they were
- * decided, and only when everything decided before them is committed. Two kinds of response may be
- * out of order: rejections of malformed or unauthorized requests, and responses that wait for a
- * scan ({@code FLOW} ).
+ * <p>Each JMS connection has its own socket, on which the first request is {@code CONNECT}. JMS
+ * sessions exist only in the client. The client assigns numbers to consumers, transactions and
+ * uploads, and never reuses them within the connection. It acknowledges deliveries by id. Requests
+ * may be pipelined and are executed in order. Responses and deliveries are sent in the order in
+ * which the broker produced them, and only after all earlier changes are committed. Two kinds of
+ * response may be out of order: rejections of malformed or unauthorized requests, and responses to
+ * {@code FLOW} that wait for a queue scan.
  *
  * <h2>Failover</h2>
  *
- * A connection's client id, consumers, temporary destinations, unacknowledged deliveries, uploads
- * and transactions are replicated. When the socket closes, a request times out, the master changes
- * or a response is {@link JmsError#RECONNECT}, the client
+ * <p>A connection's client id, consumers, temporary destinations, unacknowledged deliveries,
+ * uploads and transactions are replicated. When the socket closes, a request times out, the master
+ * changes or a response is {@link JmsError#RECONNECT}, the client
  *
  * <ol>
  *   <li>closes the socket and ignores whatever else arrives on it;
- *   <li>sends {@code CONNECT} on a new socket, with a higher {@code ATTEMPT}, the {@code EPOCH} it
- *       knows and the highest delivery id it has received. Later deliveries were lost in transit
- *       and return to their queues uncounted; earlier ones remain valid;
+ *   <li>sends {@code CONNECT} on a new socket, with a higher {@code ATTEMPT}, its last {@code
+ *       EPOCH} and the highest delivery id it has received. Later deliveries were lost in transit
+ *       and are requeued without increasing their delivery count; earlier ones remain valid;
  *   <li>sends all unanswered requests again, unchanged and in their original order;
  *   <li>grants credit again, because {@code CONNECT} sets every consumer's credit to zero.
  * </ol>
  *
- * A client that stays away too long (see {@link JmsProtocol}) loses everything listed above, and
- * {@code CONNECT} returns a higher {@code EPOCH}. Before step 3 the client then discards its
- * deliveries and repeats {@code SET_CLIENT_ID}, {@code CREATE_DESTINATION} and {@code
- * OPEN_CONSUMER} without a {@code SEQUENCE}; these are idempotent. A transaction that lost work
- * fails at commit. Retries still take effect only once.
+ * <p>A client that is disconnected for too long (see {@link JmsProtocol}) loses all of this
+ * replicated state, and {@code CONNECT} returns a higher {@code EPOCH}. Before step 3 the client
+ * then discards its deliveries and repeats {@code SET_CLIENT_ID}, {@code CREATE_DESTINATION} and
+ * {@code OPEN_CONSUMER} without a {@code SEQUENCE}; these are idempotent. A transaction that lost
+ * work fails at commit. Retries still take effect only once.
  *
- * <h2>Once-only requests</h2>
+ * <h2>Request deduplication</h2>
  *
- * Every {@linkplain JmsOperation#isSequenced sequenced} request should carry a {@code SEQUENCE},
+ * <p>Every {@linkplain JmsOperation#isSequenced sequenced} request should carry a {@code SEQUENCE},
  * which starts at 1 and increases in the order of sending on the connection. The broker stores the
  * highest sequence atomically with the request's effects. It does not execute a repeated request
  * but returns the original outcome, success or error. The client must not send a sequence that is
@@ -52,7 +52,7 @@
  *
  * <h2>Messages</h2>
  *
- * A message is an encoded {@link JmsFields}, the <em>envelope</em>, which the broker stores and
+ * <p>A message is an encoded {@link JmsFields}, the <em>envelope</em>, which the broker stores and
  * delivers unchanged. Only {@code DESTINATION} is required; {@link JmsField} lists the rest. A body
  * longer than {@link JmsProtocol#CHUNK_BYTES_MAX} is sent first with {@code WRITE_CHUNK}; its
  * envelope has {@code UPLOAD} and {@code BODY_LENGTH} instead of {@code BODY}, and the receiver
@@ -60,7 +60,7 @@
  *
  * <h2>Rollback and recover</h2>
  *
- * To redeliver in the original order, the client sends {@code ROLLBACK} with the deliveries that
+ * <p>To redeliver in the original order, the client sends {@code ROLLBACK} with the deliveries that
  * the application has seen, then {@code RECALL} for each of the session's consumers, then {@code
  * FLOW}.
  */

@@ -1,7 +1,8 @@
 package io.waystation.wire.message;
 
 /**
- * The field offsets of a stored message. They are absolute up to the born host, whose length
+ * The field offsets of a stored message. Offsets up to the born host (the producer's address) are
+ * relative to the start of the message. Later ones are not, because the length of a host address
  * varies.
  */
 final class Layout {

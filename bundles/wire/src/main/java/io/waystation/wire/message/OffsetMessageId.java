@@ -3,8 +3,9 @@ package io.waystation.wire.message;
 import java.nio.ByteBuffer;
 
 /**
- * The broker's id of a message: store host and physical offset in upper-case hex, 32 characters
- * with an IPv4 host, 56 with an IPv6 one. Clients send requests about the message to that host.
+ * The broker-assigned id of a message. It consists of the store host and the physical offset in
+ * upper-case hex, and has 32 characters for an IPv4 host or 56 for an IPv6 host. Clients send
+ * requests about the message to that host.
  */
 public final class OffsetMessageId {
 

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The receipt of a message that was popped, as clients send it back: property POP_CK, field {@code
- * extraInfo}. Immutable.
+ * The receipt handle of a message that was received by POP. It is in the message property POP_CK,
+ * and clients send it back in the header field {@code extraInfo}. Immutable.
  */
 public final class PopCheck {
 
@@ -57,7 +57,7 @@ public final class PopCheck {
             from = at + 1;
         }
         parts.add(text.substring(from));
-        // RocketMQ's proxy appends the message's position.
+        // Allow one extra part, because RocketMQ's proxy appends the message's position.
         if (parts.size() != PARTS && parts.size() != PARTS + 1) {
             throw new MessageFormatException("a receipt of " + parts.size() + " parts");
         }

@@ -73,8 +73,8 @@ public final class StoredMessage {
         int propertiesLengthAt = topicAt + topicLength;
         propertiesAt = propertiesLengthAt + Short.BYTES;
         propertiesLength = end - propertiesAt;
-        // Only 16 bits are compared, because the length field overflowed in some stored retries and
-        // dead letters.
+        // Compare only the low 16 bits of the properties length. The field has overflowed in some
+        // retry and dead-letter messages that are already stored.
         if (propertiesLength < 0
                 || buffer.getShort(propertiesLengthAt) != (short) propertiesLength) {
             throw malformed("parts do not add up to size", totalSize);

@@ -44,8 +44,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private static final int REMARK_CHARS_MAX = 256;
 
     /**
-     * The pause reason bit for a peer that reads too slowly. Reading resumes when no reason bit is
-     * set.
+     * A bit in the mask of reasons for pausing reads; this one is set while the peer reads too
+     * slowly. Reading resumes when no bit is set.
      */
     private static final int PEER_IS_SLOW = 1;
 
@@ -486,7 +486,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         return channel.isActive() && localAddress().getAddress().equals(local);
     }
 
-    /** Resets a connection that a server has accepted. */
+    /** Flushes a connection that a server has accepted, and closes it with a TCP reset. */
     void reset() {
         onLoop(
                 () -> {
@@ -495,7 +495,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
                 });
     }
 
-    /** Closes or resets the connections, and waits up to 3 s until they have ended. */
+    /** Closes or resets the connections, and waits up to 3 s until all are closed. */
     static void endAll(Collection<Connection> connections, Consumer<Connection> ending) {
         connections.forEach(ending);
         long deadlineNs = System.nanoTime() + CLOSE_NS;

@@ -29,7 +29,7 @@ final class ConnectionLimit {
     private final long descriptorsMax = readDescriptorLimit();
     private final AtomicInteger connections = new AtomicInteger();
 
-    /** Descriptors in use for anything but accepted connections. */
+    /** The number of open file descriptors, excluding those of accepted connections. */
     private volatile long others;
 
     private volatile long countedNs = System.nanoTime() - RECOUNT_NS;

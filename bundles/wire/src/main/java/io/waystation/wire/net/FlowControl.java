@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * Keeps one connection within its {@link MemoryBudget}. Large responses are built only as fast as
- * the peer reads them, and reading pauses while the connection holds memory that is exhausted.
+ * the peer reads them. Reading pauses while a memory pool is exhausted and this connection holds a
+ * significant amount of it.
  *
  * <p>Public methods are thread-safe and do not block; the others run on the I/O thread.
  */
@@ -19,7 +20,10 @@ public final class FlowControl {
     /** The unsent bytes at which a connection stops building large responses. */
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /** The memory use up to which a connection is never paused. */
+    /**
+     * A connection that holds no more than this many bytes of a memory pool is never paused for
+     * lack of memory.
+     */
     private static final int SMALL_BYTES = 32 << 10;
 
     private static final int SCARCE_RESPONSE_BYTES = 256 << 10;
@@ -140,8 +144,8 @@ public final class FlowControl {
         if (requests.bytes() - partialBytes > SMALL_BYTES) {
             return true;
         }
-        // Incomplete frames could fill the pool forever, so one connection at a time may exceed it
-        // to complete its frame.
+        // If all connections paused with incomplete frames, the pool would stay full forever. One
+        // connection at a time may therefore exceed the limit to complete its frame.
         if (budget.overdraft.compareAndSet(null, this)) {
             isOverdraftUsed = false;
         } else if (isOverdraftUsed) {

@@ -7,8 +7,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that servers and clients share: each accepts, reads, decodes and writes for its share
- * of the connections.
+ * The I/O threads that servers and clients share. Each thread accepts, reads, decodes and writes
+ * for a subset of the connections.
  */
 public final class IoThreads implements AutoCloseable {
 

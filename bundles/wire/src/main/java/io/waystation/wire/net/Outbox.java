@@ -11,10 +11,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The queue of commands that other threads send on the connections of one I/O thread. Adding to an
+ * The queue through which other threads pass outgoing commands to one I/O thread. Adding to an
  * empty outbox wakes that thread, which writes all commands and flushes each connection once. The
- * responses to a group commit therefore cost one wake-up and one write per connection. The pending
- * requests and the calls in flight bound its size.
+ * responses to a group commit therefore cost one wake-up and one write per connection. The queue's
+ * size is bounded by the number of pending requests and calls in flight.
  */
 final class Outbox {
 

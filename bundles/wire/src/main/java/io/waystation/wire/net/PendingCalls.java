@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The calls in flight on one connection, by opaque. Only the I/O thread may access the table;
- * reserving and unreserving slots is thread-safe. One timer tracks the earliest deadline.
+ * The calls in flight on one connection, by correlation id (RocketMQ's {@code opaque}). Only the
+ * I/O thread may access the table; reserving and unreserving slots is thread-safe. One timer tracks
+ * the earliest deadline.
  */
 final class PendingCalls {
 
@@ -44,7 +45,7 @@ final class PendingCalls {
         reserved.decrementAndGet();
     }
 
-    /** Adds a call that has a reserved slot, and returns the opaque for its request. */
+    /** Adds a call that has a reserved slot, and returns the correlation id for its request. */
     int add(PendingCall call) {
         do {
             lastOpaque = lastOpaque == Integer.MAX_VALUE ? 1 : lastOpaque + 1;

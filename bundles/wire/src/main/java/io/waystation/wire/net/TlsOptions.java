@@ -37,7 +37,10 @@ public final class TlsOptions {
         return new TlsOptions(() -> TlsMode.DISABLED, TlsOptions::defaultContext, true);
     }
 
-    /** Trusts the JVM's authorities, or those of {@code javax.net.ssl.trustStore}. */
+    /**
+     * Returns options that trust the JVM's default CAs, or those in {@code
+     * javax.net.ssl.trustStore}.
+     */
     public static TlsOptions systemTrust() {
         return of(defaultContext());
     }
@@ -59,14 +62,18 @@ public final class TlsOptions {
         return of(TrustFile.context(file, password));
     }
 
-    /** Always uses TLS, with the keys and trust of a context. */
+    /**
+     * Returns options that always use TLS, with the keys and trusted certificates of the given
+     * context.
+     */
     public static TlsOptions of(SSLContext context) {
         return new TlsOptions(() -> TlsMode.ENFORCING, () -> context, true);
     }
 
     /**
-     * Follows a mode that changes at run time. Once TLS is enforced, a server closes its plaintext
-     * connections on their next use. The suppliers run on I/O threads and must not block.
+     * Returns options whose TLS mode can change at run time. Once TLS is enforced, a server closes
+     * its plaintext connections on their next use. The suppliers run on I/O threads and must not
+     * block.
      */
     public static TlsOptions dynamic(
             BooleanSupplier isEnabled, BooleanSupplier isEnforced, Supplier<SSLContext> context) {

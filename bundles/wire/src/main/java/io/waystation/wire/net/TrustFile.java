@@ -55,10 +55,10 @@ final class TrustFile {
 
     private static KeyStore parse(byte[] bytes, @Nullable String password)
             throws IOException, GeneralSecurityException {
-        // This type also reads PKCS #12, from Java 8 on.
+        // Since Java 8, the JKS key store type also reads PKCS #12 files.
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        // Dropping the zero bytes turns UTF-16 into ASCII.
+        // Remove zero bytes, so that a PEM file that was saved as UTF-16 is read as ASCII.
         Matcher pem = PEM.matcher(new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
         while (pem.find()) {
             add(store, Base64.getMimeDecoder().decode(pem.group(1)));

@@ -18,7 +18,10 @@ final class Watchdog {
     private static final int CHECKS_PER_TIMEOUT = 4;
     private static final long CLOSE_MS = 1_000;
 
-    /** The minimum progress of a transfer in each period while its memory pool is exhausted. */
+    /**
+     * While a memory pool is exhausted, a connection that is in the middle of a transfer must move
+     * at least this many bytes per period, or it is closed.
+     */
     private static final long PROGRESS_BYTES_MIN = 64 << 10;
 
     private static final long PROGRESS_PERIOD_MS = 2_000;
@@ -68,7 +71,8 @@ final class Watchdog {
     }
 
     /**
-     * Waives the required progress on an incomplete frame, because this side has paused reading.
+     * Suspends the minimum-progress check for an incomplete frame, because this side has paused
+     * reading.
      */
     void throttled() {
         receiveDueBytes = 0;

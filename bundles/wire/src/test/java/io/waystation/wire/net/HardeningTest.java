@@ -61,7 +61,7 @@ class HardeningTest {
                 "00000010" + "00000020", // header longer than the frame
                 "00000010" + "02000004" + "7b7d7b7d00000000", // unknown serialisation
                 "00000006" + "00000002" + "7b7d", // JSON without a code
-                "00000006" + "01000002" + "0001" // cut binary header
+                "00000006" + "01000002" + "0001" // truncated binary header
             })
     void closesConnectionOnMalformedFrame(String hex) throws IOException {
         try (LoopbackPair pair = pair(new RemotingOptions());
@@ -158,8 +158,8 @@ class HardeningTest {
     }
 
     /**
-     * Returns false if this thread stalled, so that both connections were idle and the run must be
-     * repeated.
+     * Checks that the server closes an idle connection but not an active one. Returns false if this
+     * thread paused long enough for both to become idle; the check must then be repeated.
      */
     private static boolean onlyIdleConnectionIsClosed() throws IOException {
         long lastSendNs = System.nanoTime();
