@@ -72,8 +72,9 @@ public final class Admin {
     }
 
     /**
-     * Returns the runtime information with the last hour's local-first traffic: {@code topic@zone}
-     * maps to the numbers of messages written and read. Waystation only.
+     * Returns a broker's runtime information plus its per-zone traffic in the last hour. This
+     * covers local-first topics, which keep traffic in the client's zone. Each additional entry
+     * maps {@code topic@zone} to the numbers of messages written and read. Waystation only.
      *
      * @param address {@code host:port}
      */
@@ -83,9 +84,10 @@ public final class Admin {
     }
 
     /**
-     * Returns the runtime information with the clients that sent a heartbeat in the last 90
-     * seconds: {@code client ID} maps to address, access key and access violations, separated by
-     * tabs. Waystation only; lists no clients unless client users exist.
+     * Returns a broker's runtime information plus one entry for each client that sent a heartbeat
+     * in the last 90 seconds. The key is {@code "client "} followed by the client id. The value is
+     * the client's address, its access key and the reason why access control rejects it, separated
+     * by tabs. No clients are listed unless client users are defined. Waystation only.
      *
      * @param address {@code host:port}
      */
@@ -96,8 +98,10 @@ public final class Admin {
     /**
      * Sends a retention command to a master and returns its retention status. Waystation only.
      *
-     * @param action {@code status}, {@code release} or {@code resume}
-     * @param position for {@code release}: the {@code releasePosition} of an earlier status
+     * @param action {@code status} to change nothing, {@code release} to free disk space by
+     *     deleting the oldest messages, or {@code resume} to end a pause of age-based retention
+     * @param position for {@code release}, the log position beyond which nothing is deleted; pass
+     *     the {@code releasePosition} of an earlier status
      */
     public Map<String, String> controlRetention(String address, String action, long position) {
         RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
@@ -122,7 +126,10 @@ public final class Admin {
         return runtime(address, request).getOrDefault("waystation.stateDigest", "");
     }
 
-    /** Runs a management command on the master of the JMS home group. Waystation only. */
+    /**
+     * Runs a JMS management command on the master of the broker group that stores the JMS data (the
+     * JMS home group). Waystation only.
+     */
     public JmsFields jms(JmsCommand command, JmsFields arguments) {
         Collection<String> masters =
                 await(core.routes().refresh(JmsProtocol.HOME_TOPIC)).masters().values();
@@ -157,9 +164,10 @@ public final class Admin {
     }
 
     /**
-     * Refreshes an earlier result; brokers send only changed settings.
+     * Refreshes an earlier result of {@link #topicSettings(Settings)}. A broker sends its topic
+     * settings only if they have changed.
      *
-     * @return the argument if nothing has changed
+     * @return {@code known} if nothing has changed
      */
     public Settings<TopicConfig> topicSettings(Settings<TopicConfig> known) {
         return refreshSettings(known, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
@@ -251,7 +259,8 @@ public final class Admin {
                                                     .add("topic", topic),
                                     response -> true));
         } catch (WaystationException e) {
-            // Name servers that learn of the deletion from the broker do not support this request.
+            // Ignore "not supported": a name server that receives deletions from the brokers does
+            // not need this request.
             if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
             }
@@ -272,7 +281,8 @@ public final class Admin {
 
     private List<TopicStatsTable> topicTables(String topic) {
         List<TopicStatsTable> tables = new ArrayList<>();
-        // Bypasses the route cache, which would keep refreshing every topic that a monitor polls.
+        // Bypass the route cache. Otherwise every topic that a monitoring tool polls would be
+        // cached and refreshed periodically.
         for (String address :
                 TopicRoute.of(topic, await(core.nameServers().route(topic))).masters().values()) {
             tables.add(
@@ -442,10 +452,11 @@ public final class Admin {
 
     /**
      * Republishes a stored message as a new one on the current master, keeping its body, flag and
-     * born timestamp. A retry or dead letter also keeps its number of attempts.
+     * creation time. A message that is republished to its own retry or dead-letter topic also keeps
+     * its number of delivery attempts.
      *
      * @param group the producer group
-     * @param queue the target; a negative id selects any queue of that broker group
+     * @param queue the target queue; a negative queue id selects any queue of that broker group
      * @param properties all properties of the new message, including {@code UNIQ_KEY}
      */
     public void sendAgain(

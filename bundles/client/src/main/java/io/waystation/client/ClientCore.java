@@ -83,8 +83,8 @@ final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Refreshes all routes when this connection closes, so that another name server takes over
-     * sending route change notifications.
+     * Arranges for all routes to be refreshed when a new name server connection closes. The refresh
+     * subscribes this client to route changes on another name server.
      */
     private void nameServerConnected(String address, RemotingChannel channel) {
         channel.onClose(

@@ -36,8 +36,8 @@ final class ConcurrentDeliverer implements Deliverer {
 
     @Override
     public boolean tryRelease(QueueReader reader) {
-        // Delivery is at least once, so the next owner may receive messages that are still being
-        // processed here.
+        // Do not wait for running listeners. The queue's next owner may receive the same messages
+        // again, which at-least-once delivery allows.
         return true;
     }
 

@@ -19,8 +19,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * A pool with one connection per server. A connection is opened on first use and reopened after it
- * is lost. Shortly after a failed connect, calls fail immediately instead of waiting again.
- * Thread-safe; no method blocks.
+ * is lost. For a short time after a failed connection attempt, calls to that server fail
+ * immediately. Thread-safe; no method blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connections {
@@ -84,8 +84,8 @@ final class Connections {
     }
 
     /**
-     * Sends a request, decodes the response and releases it. The future always fails with a {@link
-     * WaystationException}.
+     * Sends a request, decodes the response and releases it. If the future fails, the cause is
+     * always a {@link WaystationException}.
      *
      * @param read decodes the response; may throw {@link io.waystation.wire.WireException}
      */

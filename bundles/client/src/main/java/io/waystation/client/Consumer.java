@@ -38,7 +38,8 @@ public final class Consumer implements AutoCloseable {
                         options.threads(),
                         MS_PER_S,
                         TimeUnit.MILLISECONDS,
-                        // The queue readers' buffer limits bound the size of this queue.
+                        // This task queue needs no capacity limit, because each QueueReader limits
+                        // the number of bytes that it prefetches.
                         new LinkedBlockingQueue<>(),
                         ClientCore.threadFactory("waystation-" + options.group()));
         threads.allowCoreThreadTimeOut(true);

@@ -87,10 +87,11 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Delivers every message to every member, and persists this member's offsets.
+     * Delivers every message to every member, and persists this member's offsets in a file. The
+     * file is written every {@link #commitMs} and on close. After a crash, messages that were
+     * consumed since the last write are redelivered.
      *
-     * @param offsets a file for this member only, created if missing. It is written every {@link
-     *     #commitMs} and on close; later messages are redelivered after a crash
+     * @param offsets the offset file, which is created if it is missing; members must not share it
      */
     public ConsumerOptions broadcasting(Path offsets) {
         offsetFile = offsets.toAbsolutePath();
@@ -162,8 +163,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Sets the local retry delay, for ordered consumers and failed send-backs; default 1,000 ms.
-     * Other retries use the broker's backoff, which starts at 10 s.
+     * Sets the delay before this client retries a failed message itself; default 1,000 ms. It
+     * applies to ordered consumers, and to messages that could not be returned to the broker for
+     * redelivery. Other retries use the broker's backoff, which starts at 10 s.
      */
     public ConsumerOptions redeliverMs(int ms) {
         redeliverMs = ClientOptions.positive(ms, "redeliverMs");

@@ -1,6 +1,9 @@
 package io.waystation.client;
 
-/** A message between its pull and the commit of its offset. Guarded by its queue's reader. */
+/**
+ * A message that has been pulled and whose offset is not committed yet. Guarded by the {@link
+ * QueueReader} of its queue.
+ */
 final class Delivery {
 
     final QueueReader reader;

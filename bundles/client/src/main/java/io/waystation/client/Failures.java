@@ -92,15 +92,18 @@ final class Failures {
             case ResponseCode.NO_MESSAGE:
                 return Failure.NOT_FOUND;
             case ResponseCode.SYSTEM_ERROR:
-                // A broker also returns this code if it lost replicas during the write, so the
-                // message may be stored.
+                // The outcome is unknown: a broker also returns SYSTEM_ERROR if it lost replicas
+                // during a write, and the message may then be stored.
                 return Failure.UNCERTAIN;
             default:
                 return Failure.REFUSED;
         }
     }
 
-    /** Waits for a future and throws its failure; an interrupt leaves the thread's flag set. */
+    /**
+     * Waits for a future and returns its result, or throws its failure as a {@link
+     * WaystationException}. An interrupt also throws, and leaves the thread's interrupt flag set.
+     */
     static <T> T await(CompletableFuture<T> future, long timeoutMs) {
         try {
             return future.get(timeoutMs, TimeUnit.MILLISECONDS);

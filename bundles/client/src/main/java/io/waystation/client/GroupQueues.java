@@ -321,8 +321,8 @@ final class GroupQueues {
             if (add(reader)) {
                 reader.start(offset);
             } else if (locking()) {
-                // The consumer has stopped, and shutdown unlocks only queues that have a registered
-                // reader.
+                // The consumer stopped before this reader was registered. Unlock the queue here,
+                // because shutdown unlocks only the queues of registered readers.
                 locks.unlock(queue);
             }
             return true;
@@ -368,7 +368,8 @@ final class GroupQueues {
     // --- releasing queues and committing offsets
 
     /**
-     * Commits and releases a queue. Returns false if the caller must wait for a running listener.
+     * Commits a queue's offset and releases the queue. Returns false if the caller must wait for a
+     * running listener.
      */
     private boolean release(QueueReader reader) {
         reader.startLeaving();
@@ -391,7 +392,10 @@ final class GroupQueues {
         return true;
     }
 
-    /** Commits and releases all queues. Called after the listener threads have terminated. */
+    /**
+     * Commits the offsets of all queues and releases the queues. Called after the listener threads
+     * have terminated.
+     */
     void releaseAll() {
         readers.values().forEach(this::release);
         if (localOffsets != null) {

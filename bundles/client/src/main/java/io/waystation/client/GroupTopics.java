@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Administers the topics and consumer groups of one broker group, through the master at the time of
- * creation. Fails like {@link Admin}. Thread-safe.
+ * Administers the topics and consumer groups of one broker group. All requests go to the broker
+ * that was the master when this object was created. Failures are reported as in {@link Admin}.
+ * Thread-safe.
  */
 public final class GroupTopics {
 

@@ -107,9 +107,10 @@ final class Lane {
     }
 
     /**
-     * Returns whether to delay the next batch because more messages are in flight than queued.
-     * Their senders are likely to send again once they get responses, so waiting saves a request.
-     * The delay is limited to {@link #BATCH_FILL_WAIT_NS}.
+     * Returns whether to delay the next batch so that it can grow. It is delayed while more
+     * messages are in flight than queued: the callers that sent those messages are likely to send
+     * again once they get responses, and their new messages can join the batch. The delay is
+     * limited to {@link #BATCH_FILL_WAIT_NS}.
      */
     private boolean shouldAwaitMoreMessages(PendingSend first) {
         if (first.unbatched
@@ -127,7 +128,8 @@ final class Lane {
     }
 
     /**
-     * Returns whether the oldest message is within its linger time, and if so schedules a wake-up.
+     * Returns whether the oldest queued message is still within its linger time. If so, schedules
+     * another dispatch for the end of that time.
      */
     private boolean shouldLinger() {
         if (options.lingerNs() == 0 || flushing || queuedBytes >= options.batchBytes()) {
@@ -137,7 +139,8 @@ final class Lane {
     }
 
     /**
-     * Schedules a wake-up after the given delay. Returns false if the delay has already elapsed.
+     * Schedules another attempt to dispatch batches after the given delay. Returns false if the
+     * delay has already elapsed.
      */
     private boolean scheduleWakeUp(long delayNs) {
         if (delayNs <= 0) {
@@ -157,7 +160,10 @@ final class Lane {
         dispatchReady();
     }
 
-    /** Removes a batch that has succeeded or failed from the window, and dispatches the next. */
+    /**
+     * Removes a batch that has succeeded or failed from the batches in flight, and dispatches the
+     * next one.
+     */
     void finished(SendBatch batch) {
         synchronized (this) {
             removeInFlight(batch);

@@ -88,8 +88,8 @@ final class LocalOffsets {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.write(next, lines, StandardCharsets.UTF_8);
-            // Without fsync a power failure can leave an empty file, and the consumer skips its
-            // backlog.
+            // Fsync the new file before it replaces the old one. Otherwise a power failure could
+            // leave an empty offset file, and the consumer would skip its backlog.
             try (RandomAccessFile written = new RandomAccessFile(next.toFile(), "rw")) {
                 written.getFD().sync();
             }

@@ -62,8 +62,8 @@ public final class Message {
     }
 
     /**
-     * Returns a copy with the body of a received message as it is stored. A compressed body is
-     * forwarded unchanged, whatever its algorithm, and {@link #body} returns the compressed bytes.
+     * Returns a copy whose body is the stored body of a received message. A compressed body is not
+     * decompressed, whatever its algorithm, so {@link #body} returns the compressed bytes.
      */
     public Message withBodyOf(ReceivedMessage received) {
         return new Message(

@@ -43,8 +43,8 @@ final class NameServers {
         // A random rotation spreads clients that start together over the name servers.
         Collections.rotate(order, ThreadLocalRandom.current().nextInt(order.size()));
         addresses = order;
-        // With several servers, an unresponsive one must not delay failover longer than a failed
-        // connect does.
+        // With several name servers, limit the request timeout to the connect timeout, so that the
+        // client quickly fails over from an unresponsive one.
         timeoutMs =
                 order.size() == 1
                         ? options.callTimeoutMs()

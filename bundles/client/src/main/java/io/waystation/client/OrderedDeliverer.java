@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/** Delivers each queue's messages sequentially. A clustering member must hold the queue's lock. */
+/**
+ * Delivers each queue's messages sequentially. Unless the consumer is broadcasting, it delivers
+ * only while it holds the queue's lock.
+ */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OrderedDeliverer implements Deliverer {
 
@@ -80,8 +83,8 @@ final class OrderedDeliverer implements Deliverer {
         /** Starts delivering the pending messages, unless delivery is already running. */
         void run() {
             synchronized (this) {
-                // If the queue is being released, the executor may have shut down and would never
-                // run the task.
+                // Do not submit a task if there is nothing to deliver. This includes a queue that
+                // is being released, when the executor may already have shut down.
                 if (running || suspended || first() == null) {
                     return;
                 }
@@ -132,7 +135,8 @@ final class OrderedDeliverer implements Deliverer {
             } catch (Throwable e) {
                 LOG.warn("the listener failed on {}", delivery.message, e);
                 if (options.isBroadcasting()) {
-                    // Broadcasting has no retries and no dead-letter topic.
+                    // Skip the failed message, because broadcasting has no retries and no
+                    // dead-letter topic.
                     return true;
                 }
                 delivery.failures++;

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A message whose send has not completed. Only the current owner of its batch changes the mutable
- * fields.
+ * A message whose send has not completed. Only the thread that currently owns its {@link SendBatch}
+ * changes the mutable fields.
  */
 final class PendingSend {
 

@@ -97,8 +97,8 @@ final class PopCalls {
             PoppedMessage popped = new PoppedMessage(message, receipt(header, message, mark));
             (message.matches(subscription) ? matching : filtered).add(popped);
         }
-        // These messages matched only by a tag hash collision, so no member of the group subscribes
-        // to them.
+        // Acknowledge the filtered messages without delivering them. The broker returned them only
+        // because of a tag hash collision, and no member of the group subscribes to them.
         acknowledge(filtered);
         return matching;
     }
@@ -114,7 +114,11 @@ final class PopCalls {
         return new MessageQueue(source.topic(), source.brokerName(), message.queueId());
     }
 
-    /** A retry carries its receipt if its properties have room; other receipts are derived. */
+    /**
+     * Returns the receipt that is needed to acknowledge a popped message. A redelivered message
+     * carries it in a property, unless its properties had no room for it. Otherwise the receipt is
+     * built from the response header.
+     */
     private static PopCheck receipt(
             PopResponseHeader header, ReceivedMessage message, String retryMark) {
         String carried = message.property(PropertyName.POP_CK);

@@ -43,8 +43,8 @@ public final class PopConsumer implements AutoCloseable {
     private static final long POLL_PER_BROKER_MS = 200;
 
     /**
-     * An empty polling round that is shorter than this duration is followed by a pause, to avoid a
-     * busy loop.
+     * The minimum duration of a polling round that returns no messages. A shorter round is followed
+     * by a pause, to avoid a busy loop.
      */
     private static final long ROUND_NS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -154,8 +154,8 @@ public final class PopConsumer implements AutoCloseable {
         }
 
         /**
-         * Returns one source per topic and broker group with readable queues. A source stands for
-         * all queues of the topic on that group.
+         * Returns the targets to poll: one for each subscribed topic and each broker group that has
+         * readable queues of it. The queue id of a target is {@code ALL_QUEUES}.
          */
         private List<MessageQueue> sources() {
             checkOpen();
@@ -238,10 +238,11 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
-     * Restarts a message's invisibility period, for long processing.
+     * Restarts the period for which a message is hidden from other consumers. Use it if processing
+     * takes longer than that period.
      *
      * @return the message with a new receipt, which invalidates the old one
-     * @throws WaystationException NOT_FOUND if its invisibility has expired
+     * @throws WaystationException NOT_FOUND if the period has already expired
      */
     public PoppedMessage changeInvisible(PoppedMessage message, long invisibleMs) {
         return await(calls.changeInvisible(message, invisibleMs));

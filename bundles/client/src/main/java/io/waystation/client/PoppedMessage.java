@@ -18,14 +18,17 @@ public final class PoppedMessage {
     }
 
     /**
-     * Returns when it was popped or its invisibility last changed, in epoch ms by the broker's
-     * clock.
+     * Returns the time at which the message was popped or its invisibility period was last changed,
+     * in epoch ms by the broker's clock.
      */
     public long poppedAtMs() {
         return receipt.popTimeMs();
     }
 
-    /** Returns when its invisibility expires, in epoch ms by the broker's clock. */
+    /**
+     * Returns the time at which the message becomes visible to other consumers again, in epoch ms
+     * by the broker's clock.
+     */
     public long invisibleUntilMs() {
         return poppedAtMs() + receipt.invisibleMs();
     }

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Producer implements AutoCloseable {
 
     /**
-     * The maximum number of batches in flight per topic. It keeps the next batch ready when a
-     * broker finishes one.
+     * The maximum number of batches in flight per topic. With more than one, the broker already has
+     * the next batch when it finishes the current one.
      */
     private static final int BATCHES_IN_FLIGHT_MAX = 4;
 
@@ -63,8 +63,8 @@ public final class Producer implements AutoCloseable {
     public SendReceipt send(Message message) {
         PendingSend send = enqueue(message, true);
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - System.nanoTime());
-        // The expiry sweep fails the future at its deadline. The extra time covers a stalled
-        // process.
+        // A periodic task, failExpired(), fails the future at its deadline. Wait somewhat longer
+        // than that in case the process stalls.
         return Failures.await(send.future, Math.max(1, remainingMs) + options.attemptTimeoutMs());
     }
 

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads queues at explicit offsets, for applications that manage their own. Holds no resources;
- * methods block for the response. Thread-safe.
+ * Reads queues at explicit offsets, for applications that manage offsets themselves. It holds no
+ * resources, and its methods block until the response arrives. Thread-safe.
  */
 public final class Puller {
 

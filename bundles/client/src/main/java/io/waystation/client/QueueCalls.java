@@ -119,8 +119,8 @@ final class QueueCalls {
     }
 
     /**
-     * Counts the offsets from {@code offset} to the end of the queue that have expired or lie in a
-     * gap.
+     * Counts the offsets from {@code offset} to the end of the queue that have no message, because
+     * the message has expired or the offset was skipped.
      */
     CompletableFuture<Long> missingFrom(MessageQueue queue, long offset) {
         return number(

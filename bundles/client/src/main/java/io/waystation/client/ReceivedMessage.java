@@ -137,7 +137,8 @@ public final class ReceivedMessage {
     }
 
     /**
-     * Returns the producer-assigned id, which resends keep, or the broker's id if there is none.
+     * Returns the producer-assigned id, which stays the same when the message is resent. Returns
+     * the broker-assigned id if the producer assigned none.
      */
     public String id() {
         String unique = property(PropertyName.UNIQ_KEY);

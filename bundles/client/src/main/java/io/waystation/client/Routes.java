@@ -42,7 +42,10 @@ final class Routes {
         return cache.get(topic);
     }
 
-    /** Returns the cached route, or fetches it if it is missing or provisional. */
+    /**
+     * Returns the cached route. Fetches the route instead if none is cached, or if the cached one
+     * is {@linkplain TopicRoute#provisional() provisional} because the topic did not exist yet.
+     */
     CompletableFuture<TopicRoute> get(String topic) {
         TopicRoute route = cache.get(topic);
         return route == null || route.provisional()
@@ -51,8 +54,8 @@ final class Routes {
     }
 
     /**
-     * Returns the route for a send. A missing topic that can be auto-created gets a provisional
-     * route.
+     * Returns the route for a send. If the topic does not exist but can be auto-created, returns a
+     * provisional route to the brokers that would create it.
      */
     CompletableFuture<TopicRoute> forSending(String topic) {
         TopicRoute route = cache.get(topic);
@@ -115,8 +118,9 @@ final class Routes {
     }
 
     /**
-     * Refreshes a route that led to no available broker. It uses a different name server, because
-     * the last one may be partitioned from the others. The cached route is kept on failure.
+     * Refreshes a route in which no broker was available. The request goes to a different name
+     * server, because the previous one may be partitioned from the others. If it fails, the cached
+     * route is kept.
      */
     void refreshAfterFailure(String topic) {
         nameServers.rotate();
@@ -153,8 +157,8 @@ final class Routes {
     }
 
     /**
-     * Refreshes a route after a change notification. A request in flight may return the old route,
-     * so a new request follows it.
+     * Refreshes a route after a change notification. If a route request is already in flight, it
+     * may return the old route, so a new request is sent after it completes.
      */
     CompletableFuture<TopicRoute> changed(String topic) {
         CompletableFuture<TopicRoute> pending = inFlight.get(topic);

@@ -7,12 +7,15 @@ import io.waystation.wire.Serialization;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends messages whose listener failed back to their broker, for redelivery or dead-lettering.
- * Thread-safe; no method blocks.
+ * Returns messages to their broker after the listener has failed on them, for redelivery or
+ * dead-lettering. Thread-safe; no method blocks.
  */
 final class SendBack {
 
-    /** The broker chooses the delay by the number of deliveries so far. */
+    /**
+     * The delay level that lets the broker choose the redelivery delay, based on the number of
+     * deliveries so far.
+     */
     private static final int BROKERS_DELAY = 0;
 
     private static final int DEAD_LETTER = -1;

@@ -12,7 +12,10 @@ final class SendBatch {
 
     final Lane lane;
 
-    /** The remaining messages. The list is replaced, never modified. */
+    /**
+     * The messages of the batch, without those that were removed because they expired. The list is
+     * replaced, never modified.
+     */
     volatile List<PendingSend> sends;
 
     /** The initial number of messages, including any that have since expired. */
@@ -21,7 +24,8 @@ final class SendBatch {
     int attempts;
 
     /**
-     * The broker group of the last failed attempt, which is retried only if no other is available.
+     * The broker group on which the last attempt failed. A retry uses it only if no other group is
+     * available.
      */
     @Nullable String failedBroker;
 

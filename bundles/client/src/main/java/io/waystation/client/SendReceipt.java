@@ -47,7 +47,9 @@ public final class SendReceipt {
         this.recallHandle = recallHandle;
     }
 
-    /** Returns the producer-assigned message id, which resends keep. */
+    /**
+     * Returns the producer-assigned message id, which stays the same when the message is resent.
+     */
     public String id() {
         return id;
     }

@@ -16,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Builds send requests. Each is marked for the master only, because a forwarded request could be
- * stored after a later one. Stateless.
+ * Builds send requests. Each request is marked as master-only, so that a slave does not forward it:
+ * a forwarded request could be stored after a later one. Stateless.
  */
 final class SendRequests {
 
@@ -62,8 +62,8 @@ final class SendRequests {
                 .add("h", message.flag())
                 .add("i", properties)
                 .add("j", retries)
-                // The retry limit equals the retry count, so the broker does not dead-letter a
-                // republished retry.
+                // Set the retry limit (field "l") to the retry count, so that the broker does not
+                // dead-letter a message that is republished to a retry topic.
                 .add("l", retries)
                 .withBody(copy(message.body()));
     }

@@ -29,8 +29,8 @@ final class Sender {
     private static final int STALE_ROUTE_ATTEMPTS_MAX = 3;
 
     /**
-     * The time before a retry at which the route is refreshed. It is short so that the route
-     * includes a newly elected master.
+     * How long before a retry the route is refreshed. Refreshing just before the retry makes it
+     * likely that the route includes a newly elected master.
      */
     private static final long ROUTE_REFRESH_LEAD_MS = 5;
 
@@ -41,14 +41,17 @@ final class Sender {
     private final Consumer<List<PendingSend>> release;
     private final AtomicInteger roundRobin = new AtomicInteger();
 
-    /** The time until which each failed broker group is used only if no other is available. */
+    /**
+     * Maps each recently failed broker group to the time until which it is avoided. An avoided
+     * group is used only if no other is available.
+     */
     private final Map<String, Long> avoidUntilNs = new ConcurrentHashMap<>();
 
     /**
      * Creates a sender.
      *
-     * @param release receives the messages whose futures are complete and that no request
-     *     references any longer
+     * @param release called to free the buffer space of messages, once their futures are complete
+     *     and no request references them
      */
     Sender(ClientCore core, ProducerOptions options, Consumer<List<PendingSend>> release) {
         this.core = core;
@@ -202,7 +205,8 @@ final class Sender {
             String id = ids.substring(Math.min(from, end), end);
             long offset = header.queueOffset() + i;
             receipts.add(sends.get(i).receipt(id, queue, offset, safety, header.recallHandle()));
-            // A server that stores the batch as one message returns a single id for all messages.
+            // Without a further comma, reuse the same id: a server that stores the batch as one
+            // message returns a single id for all messages.
             from = comma < 0 ? from : comma + 1;
         }
         batch.lane.finished(batch);

@@ -50,8 +50,9 @@ final class StoredMessages {
     }
 
     /**
-     * Selects the message with the given id. The id includes the broker's address, because another
-     * broker may have a different message at the same position.
+     * Selects the message with the given broker-assigned id. The whole id is compared, including
+     * the broker's address, because another broker may have a different message at the same log
+     * position.
      */
     private static ReceivedMessage selectById(
             List<ReceivedMessage> messages, String brokerMessageId) {
@@ -84,7 +85,8 @@ final class StoredMessages {
             MessageQueue queue,
             StoredMessage message,
             Map<String, String> properties) {
-        // A broker creates these topics on the first send; every broker group has the trace topic.
+        // A retry or dead-letter topic may have no route yet, because the first send creates it.
+        // Find the master through the trace topic instead, which every broker group has.
         boolean isCreated = Names.isRetryTopic(queue.topic()) || Names.isDlqTopic(queue.topic());
         String master =
                 admin.await(core.routes().refresh(isCreated ? Names.TRACE_TOPIC : queue.topic()))

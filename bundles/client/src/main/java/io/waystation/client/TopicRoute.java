@@ -62,8 +62,8 @@ final class TopicRoute {
     }
 
     /**
-     * Creates the route of a topic that its first send will create, from the route of the
-     * auto-create template topic.
+     * Creates a provisional route for a topic that does not exist yet and will be auto-created by
+     * the first send. It is derived from the route of the auto-create template topic.
      */
     static TopicRoute provisional(String topic, TopicRouteData template, int queuesMax) {
         return new TopicRoute(topic, template, true, queuesMax);
@@ -76,8 +76,9 @@ final class TopicRoute {
     }
 
     /**
-     * Returns the queues with write permission in {@link #ORDER}, even if their group currently has
-     * no master. An ordering key selects from this list, so it keeps its queue during a failover.
+     * Returns the queues with write permission in {@link #ORDER}, even if their broker group
+     * currently has no master. Ordering keys are mapped onto this list, so a key stays on the same
+     * queue during a failover.
      */
     List<MessageQueue> permitted() {
         return Collections.unmodifiableList(permitted);

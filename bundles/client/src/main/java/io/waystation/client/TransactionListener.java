@@ -17,11 +17,12 @@ public interface TransactionListener {
     TransactionOutcome execute(Message message, String id) throws Exception;
 
     /**
-     * Reports the outcome of an unresolved transaction, on a producer thread.
+     * Returns the outcome of a transaction that the broker has not resolved. Called on a thread of
+     * the producer.
      *
-     * @param message as consumers would see it
+     * @param message the message as consumers would see it
      * @return the outcome. An exception counts as {@link TransactionOutcome#UNKNOWN}: the broker
-     *     checks again, 15 times by default, and then abandons the transaction
+     *     checks again, 15 times by default, and then stops checking without delivering the message
      */
     TransactionOutcome check(ReceivedMessage message) throws Exception;
 }

@@ -24,8 +24,8 @@ public final class TransactionReceipt {
     }
 
     /**
-     * Returns whether the broker confirmed the outcome. If it did not receive it, it calls {@link
-     * TransactionListener#check} later.
+     * Returns whether the broker confirmed the outcome. If the outcome did not reach the broker,
+     * {@link TransactionListener#check} is called later.
      */
     public boolean confirmed() {
         return confirmed;

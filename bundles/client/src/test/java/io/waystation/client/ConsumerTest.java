@@ -316,7 +316,7 @@ class ConsumerTest {
             FakeCluster.await("busy", () -> calls.get() == 4);
             // The minimum buffer is 64 KiB per queue, and each message occupies at least 256 bytes.
             int pulledMax = 64 * 1024 / 256 + 10;
-            // The other queues are still pulled in the meantime.
+            // The blocked listeners do not stop pulls from the empty queues.
             FakeCluster.await("pulls", () -> cluster.broker().emptyPulls.get() > 12);
             assertTrue(cluster.broker().pulledMessages.get() <= pulledMax);
             go.countDown();

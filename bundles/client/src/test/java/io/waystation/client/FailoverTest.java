@@ -54,8 +54,8 @@ class FailoverTest {
             FakeCluster.await(
                     "tries", () -> cluster.broker().sendRequests.get() > requestsBefore + 3);
             assertFalse(send.isDone());
-            // Without this step, a request could be in flight when the old master's connection
-            // closes.
+            // Remove the master from the routes first. Otherwise a request could be in flight when
+            // the old master's connection closes.
             cluster.withoutMasters(true);
             awaitRoutes(cluster);
             FakeBroker next = cluster.failOver();
@@ -117,7 +117,8 @@ class FailoverTest {
             String both = partitioned.nameServer() + ";" + cluster.nameServer();
             int clients = 8;
             for (int i = 0; i < clients; i++) {
-                // Each client picks its first name server at random.
+                // Each client picks its first name server at random, so with several clients some
+                // are likely to start on the partitioned one.
                 Waystation client = cluster.client(ClientOptions.of(both).routeRefreshMs(100_000));
                 client.producer(producer()).sendAsync(MESSAGE).get(PROMPT_NS, TimeUnit.NANOSECONDS);
             }

@@ -75,8 +75,8 @@ class ProducerTest {
                 long startNs = System.nanoTime();
                 CompletableFuture<SendReceipt> first = producer.sendAsync(MESSAGE);
                 CompletableFuture<SendReceipt> second = producer.sendAsync(MESSAGE);
-                // The run is valid only if this thread did not stall while the first message
-                // lingered.
+                // Repeat the run if this thread stalled between the two sends, because the first
+                // message's linger time could then have expired.
                 isValidRun = System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(1);
                 long apart = second.join().offset() - first.join().offset();
                 int requests = cluster.broker().sendRequests.get() - before;
@@ -151,8 +151,9 @@ class ProducerTest {
             }
             // A failed broker is avoided for 2 s.
             long retriesMax = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) / 2;
-            // A stalled machine can make the healthy broker time out, which is then avoided as
-            // well.
+            // On a stalled machine, requests to the healthy broker can time out too, and the
+            // producer then avoids that broker as well. Allow extra requests to the hung broker for
+            // each such timeout.
             int falseAlarms = cluster.brokers.get(1).sendRequests.get() - 10;
             int hungRequests = cluster.broker().sendRequests.get();
             assertTrue(
@@ -261,7 +262,8 @@ class ProducerTest {
             WaystationException e = failure(() -> producer.send(MESSAGE));
             while (e.failure() != Failure.UNAVAILABLE
                     && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(30)) {
-                // The send used the connection while it was closing, or timed out too early.
+                // Try again: the previous send used the connection while it was closing, or timed
+                // out before it detected that the broker is unavailable.
                 e = failure(() -> producer.send(MESSAGE));
             }
             assertEquals(Failure.UNAVAILABLE, e.failure(), String.valueOf(e));

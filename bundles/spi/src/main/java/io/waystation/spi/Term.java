@@ -1,8 +1,9 @@
 package io.waystation.spi;
 
 /**
- * The fencing number of a mastership. It packs (promotion, generation, number) into one 64-bit
- * value, is compared in that order and never decreases. RocketMQ's protocol calls it the "epoch".
+ * The election term of a master, which is used as a fencing token. It packs three counters
+ * (promotion, generation, number; see {@link #of}) into one 64-bit value. Terms are compared by
+ * these counters in that order, and never decrease. RocketMQ's protocol calls the term the "epoch".
  *
  * @param value promotion in bits 48-62, generation in bits 32-47, number in bits 0-31
  */
@@ -57,9 +58,10 @@ public record Term(long value) implements Comparable<Term> {
     }
 
     /**
-     * Returns a term that skips ahead, for an election held without a replica that may have seen
-     * later terms. The skip prevents a term from being used twice. The number is at least the
-     * seconds since 2025, because the unknown terms may include an earlier skip.
+     * Returns a term far ahead of this one. Use it for an election in which a missing replica may
+     * have seen later terms, so that no term is used twice. Those unknown terms may themselves
+     * result from a skip, so the new number is also at least the number of seconds since the start
+     * of 2025.
      *
      * @param wallMs the time in milliseconds since 1970
      */
@@ -68,7 +70,10 @@ public record Term(long value) implements Comparable<Term> {
         return of(promotion(), generation(), Math.max(number() + SKIPPED_NUMBERS, seconds));
     }
 
-    /** Returns whether an election has {@linkplain #skip skipped} terms since an earlier one. */
+    /**
+     * Returns whether an election has {@linkplain #skip skipped} terms between {@code earlier} and
+     * this term.
+     */
     public boolean hasSkippedSince(Term earlier) {
         return hasSameGeneration(earlier) && number() - earlier.number() >= SKIPPED_NUMBERS / 2;
     }

@@ -14,8 +14,8 @@ public interface ClientAccess {
     AccessRules rules();
 
     /**
-     * Returns the reason and the remedy if all clients are refused because the node has lost its
-     * client users. Thread-safe and non-blocking.
+     * Returns an explanation and the remedy if the node refuses all clients because it has lost its
+     * list of client users; otherwise empty. Thread-safe and non-blocking.
      */
     default Optional<String> lockout() {
         return Optional.empty();
@@ -23,6 +23,6 @@ public interface ClientAccess {
 
     /** Adds a change to the audit log. Thread-safe; never blocks. */
     default void audit(ClientChange change) {
-        // Outside a node there is no audit log.
+        // The default implementation has no audit log.
     }
 }

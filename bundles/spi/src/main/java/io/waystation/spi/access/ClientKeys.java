@@ -2,7 +2,7 @@ package io.waystation.spi.access;
 
 import java.util.regex.Pattern;
 
-/** The valid forms of a client user's keys. Stateless. */
+/** Validates the access keys and secret keys of client users. Stateless. */
 public final class ClientKeys {
 
     private static final Pattern ACCESS_KEY = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");

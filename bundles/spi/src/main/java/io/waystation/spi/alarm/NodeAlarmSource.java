@@ -5,8 +5,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.List;
 
 /**
- * Reports conditions of a node, or of a replica that clients cannot reach. Register it as an OSGi
- * service. Its alarms appear on every console and in the resilience check.
+ * Supplies alarms about a node, or about a replica that clients cannot reach. Register it as an
+ * OSGi service. Its alarms appear on every console and in the resilience check.
  *
  * <p>It is polled every few seconds, on any thread. It must not block, and so must not access the
  * disk.
@@ -14,6 +14,6 @@ import java.util.List;
 @ConsumerType
 @FunctionalInterface
 public interface NodeAlarmSource {
-    /** Returns the active alarms. An alarm ends when it is no longer returned. */
+    /** Returns the active alarms. An alarm is cleared when it is no longer returned. */
     List<ReplicaAlarm> alarms();
 }

@@ -23,7 +23,10 @@ public record ReplicaAlarm(String kind, String subject, long value, String messa
     private static final Pattern KIND = Pattern.compile("[A-Z][A-Z0-9_]{0,63}");
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
-    /** Replaces control characters with spaces: the text goes into logs and mail headers. */
+    /**
+     * Validates the alarm. Control characters are replaced with spaces, because the text is used in
+     * logs and mail headers.
+     */
     public ReplicaAlarm {
         Check.input(KIND.matcher(kind).matches(), "'%s' is not a valid alarm kind", kind);
         subject = printable(subject);

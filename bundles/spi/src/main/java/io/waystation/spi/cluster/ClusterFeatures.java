@@ -18,7 +18,10 @@ import java.util.Optional;
 @ProviderType
 public interface ClusterFeatures {
 
-    /** Returns the latest level and no cluster id: the default outside a node, as in unit tests. */
+    /**
+     * Returns features with the latest level and no cluster id. This is the default for code that
+     * runs outside a node, such as unit tests.
+     */
     static ClusterFeatures latest() {
         return new FixedFeatures(FeatureLevel.LATEST, null);
     }
@@ -32,14 +35,14 @@ public interface ClusterFeatures {
     FeatureLevel level();
 
     /**
-     * Returns the cluster id, which a node has from feature level 2 on. It changes only if an
-     * earlier release left this node with a different id from its controller's.
+     * Returns the cluster id; empty below feature level 2. The id changes in only one case: if an
+     * earlier release gave this node an id that differs from the controller's.
      */
     Optional<ClusterId> clusterId();
 
     /**
-     * Returns whether the first release created this cluster or standalone node. Reliable from
-     * level 2 on.
+     * Returns whether this cluster or standalone node was created by the first Waystation release.
+     * The result is reliable only at feature level 2 or higher.
      */
     default boolean isUpgradedFromFirstRelease() {
         return false;

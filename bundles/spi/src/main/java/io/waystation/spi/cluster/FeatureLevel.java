@@ -3,10 +3,10 @@ package io.waystation.spi.cluster;
 import io.waystation.spi.Check;
 
 /**
- * A set of storage formats and inter-node messages. A release reads every level up to {@link
- * #LATEST}, and writes only what the active level of its cluster permits.
+ * A version of the storage formats and inter-node messages. A release reads every level up to
+ * {@link #LATEST}, and writes only what the active level of its cluster permits.
  *
- * @param number 1 or greater; greater than that of {@link #LATEST} when it describes a newer
+ * @param number at least 1; it can exceed that of {@link #LATEST} if the level comes from a newer
  *     release
  */
 public record FeatureLevel(int number) {
@@ -21,7 +21,8 @@ public record FeatureLevel(int number) {
     public static final FeatureLevel V3 = new FeatureLevel(3);
 
     /**
-     * The highest level that this release supports. Gate features on a numbered constant instead.
+     * The highest level that this release supports. Do not gate a feature on this constant; use a
+     * numbered one such as {@link #V2}.
      */
     public static final FeatureLevel LATEST = V3;
 

@@ -33,7 +33,7 @@ public final class FormatVersion {
     }
 
     /**
-     * Checks a format of which this release knows exactly one version.
+     * Checks the version of a format for which this release supports exactly one version.
      *
      * @throws WaystationException ({@code ERROR}) if {@code found} is any other version
      */

@@ -19,7 +19,9 @@ public interface ConsolePanel {
     /** The maximum number of paragraphs, headers and rows. The page reports truncation. */
     int ROWS_MAX = 200;
 
-    /** The maximum number of characters, applied in whole rows. */
+    /**
+     * The maximum number of characters in a panel. Longer content is truncated at a row boundary.
+     */
     int CHARACTERS_MAX = 20_000;
 
     /** Returns a short title. */

@@ -2,7 +2,10 @@ package io.waystation.spi.env;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The only clock of broker, replication and controller logic. Thread-safe. */
+/**
+ * The source of time. Broker, replication and controller logic must use no other clock.
+ * Thread-safe.
+ */
 @ProviderType
 public interface NodeClock {
 

@@ -10,7 +10,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface SerialExecutor extends AutoCloseable {
 
     /**
-     * Queues a task. Tasks submitted from within the open executor are always accepted.
+     * Queues a task. Until the executor is closed, a task that is submitted by another of its tasks
+     * is always accepted.
      *
      * @return false if the queue is full or the executor is closed; the task will not run
      */

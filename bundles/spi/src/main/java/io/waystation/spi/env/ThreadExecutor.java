@@ -11,9 +11,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /**
- * A serial executor backed by one thread. Other threads submit tasks through a bounded ring. The
- * executor's own tasks use an unbounded queue so that they are never rejected, and the ring's
- * counters keep both in submission order.
+ * A serial executor backed by one thread. Other threads submit tasks through a bounded {@link
+ * TaskRing}. Tasks that the executor's own thread submits go to an unbounded queue, so that they
+ * are never rejected. The ring's counters are used to run the tasks of both queues in submission
+ * order.
  */
 final class ThreadExecutor implements SerialExecutor {
     /**

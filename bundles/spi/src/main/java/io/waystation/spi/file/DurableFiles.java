@@ -49,7 +49,8 @@ public final class DurableFiles {
     public static void replace(Path path, Content content, FileAttribute<?>... attributes)
             throws IOException {
         Path temporary = temporary(path);
-        // A file left by a crash may have other permissions.
+        // Delete any temporary file that a crash left behind, because it may have different
+        // permissions.
         Files.deleteIfExists(temporary);
         try {
             try (FileChannel file =

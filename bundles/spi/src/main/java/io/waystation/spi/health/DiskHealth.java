@@ -5,6 +5,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The state of this node's disk, as an OSGi service. Thread-safe; never blocks. */
 @ProviderType
 public interface DiskHealth {
-    /** Returns whether the node has raised {@code DISK_STALLED}. */
+    /**
+     * Returns whether the disk has stopped making progress, that is, whether the node's {@code
+     * DISK_STALLED} alarm is active.
+     */
     boolean isStalled();
 }

@@ -18,14 +18,14 @@ import java.util.Set;
  */
 @ConsumerType
 public interface DiskUser {
-    /** Returns the operations that must make progress. */
+    /** Returns the disk operations that the node monitors to detect a stall. */
     default List<DiskActivity> activities() {
         return List.of();
     }
 
     /**
-     * Returns the running executors that must make progress, keyed by a name in the style of {@link
-     * DiskActivity#name}.
+     * Returns the running executors that the node monitors to detect a stall. Each key is a
+     * descriptive name like {@link DiskActivity#name}.
      */
     Map<String, SerialExecutor> executors();
 
@@ -33,8 +33,9 @@ public interface DiskUser {
     Set<NodeId> successors();
 
     /**
-     * Returns the nodes, including this one, of which a majority must remain healthy for this node
-     * to withdraw; empty if there is no such condition.
+     * Returns the nodes of this component's quorum, including this node, or an empty set if it has
+     * no quorum. After a disk stall, this node hands its roles over only if a majority of these
+     * nodes is healthy.
      */
     default Set<NodeId> quorum() {
         return Set.of();

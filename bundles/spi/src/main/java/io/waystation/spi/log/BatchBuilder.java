@@ -37,7 +37,8 @@ public final class BatchBuilder {
     }
 
     /**
-     * Starts a record of an {@linkplain BatchRecord#epochId epoch}, and discards the previous one.
+     * Starts a record with the given {@linkplain BatchRecord#epochId epoch id}, and discards the
+     * previous record.
      */
     public void begin(long position, long storeTimeMs, long epochId) {
         this.epochId = epochId;
@@ -134,7 +135,10 @@ public final class BatchBuilder {
         }
     }
 
-    /** Returns a record that contains only an offset gap, so that a log continues at a position. */
+    /**
+     * Returns a record whose only entry is an {@linkplain EntryKind#HOLE offset gap}. Appending it
+     * makes a log skip ahead to the given position.
+     */
     public static BatchRecord gap(long position, long timeMs) {
         BatchBuilder record = new BatchBuilder(1 << 7);
         record.begin(position, timeMs);

@@ -102,10 +102,11 @@ public final class BatchRecord {
     }
 
     /**
-     * Returns where the next record starts: at the log end, or at its own position if it marks a
-     * {@linkplain EntryKind#HOLE gap}.
+     * Returns the position at which a record must start if it is appended to a log that ends at
+     * {@code end}. This is normally {@code end}. A record that marks a {@linkplain EntryKind#HOLE
+     * gap} may start later, and its own position is then returned.
      *
-     * @param record read from the buffer's position; may be corrupt
+     * @param record the record's bytes, starting at the buffer's position; they may be corrupt
      */
     public static long startBehind(long end, ByteBuffer record) {
         if (record.remaining() < HEADER_LENGTH) {
@@ -121,8 +122,8 @@ public final class BatchRecord {
     }
 
     /**
-     * Returns the id of the {@linkplain Lineage epoch} that wrote this record; 0 before feature
-     * level 3 and in an offset gap.
+     * Returns the id of the {@linkplain Lineage epoch} in which this record was written. It is 0
+     * for a record written below feature level 3, and for a record that marks an offset gap.
      */
     public long epochId() {
         return ((long) bytes.getInt(EPOCH_HIGH_AT) << Integer.SIZE)

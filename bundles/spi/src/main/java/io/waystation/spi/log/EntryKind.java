@@ -17,7 +17,7 @@ public final class EntryKind {
     /** Consumer offsets that changed. */
     public static final int CONSUMER_OFFSETS = 4;
 
-    /** Everything before a position may be deleted. */
+    /** Allows the log to be deleted up to a given position. */
     public static final int TRIM = 5;
 
     /** A queue lock changed its owner. */
@@ -35,7 +35,7 @@ public final class EntryKind {
     /** A transaction check, with the time of the next one. */
     public static final int HALF_CHECK = 10;
 
-    /** A transaction was committed, rolled back or abandoned. */
+    /** A transaction was committed or rolled back, or the broker stopped checking it. */
     public static final int HALF_END = 11;
 
     /** Messages were delivered by POP and are temporarily invisible. */
@@ -50,14 +50,18 @@ public final class EntryKind {
     /** A consumer group's request mode for a topic: pull or POP. */
     public static final int REQUEST_MODE = 15;
 
-    /** The final record of a strategy; another strategy continues after it. */
+    /**
+     * The last record that a replication strategy writes before the group switches to another
+     * strategy.
+     */
     public static final int STRATEGY = 16;
 
     /**
-     * An offset gap, written by a master whose log may lack records that others have seen. The
-     * record may start far beyond the previous one, and each queue continues at an offset of at
-     * least its position. An offset never exceeds its message's position, so neither is reused. No
-     * body.
+     * Marks a gap in log positions and queue offsets. A master writes it if its log may lack
+     * records that others have seen. The record may start far beyond the end of the previous one.
+     * Afterwards, each queue's next offset is at least the position of this record. Because a
+     * message's offset never exceeds its position, no position or offset of the missing records is
+     * reused. The entry has no body.
      */
     public static final int HOLE = 17;
 
@@ -70,13 +74,16 @@ public final class EntryKind {
     /** Names the primary site of a group that is linked to another site; feature level 2. */
     public static final int SITE = 32;
 
-    /** A checkpoint of retention: the master's clock, a pause, counters. Feature level 2. */
+    /**
+     * A checkpoint of the retention state: the master's clock, any pause of retention, and
+     * counters. Feature level 2.
+     */
     public static final int RETENTION = 40;
 
     /** Offset resets that running consumers have yet to adopt, or have adopted. Feature level 2. */
     public static final int OFFSET_RESET = 41;
 
-    /** A command of a state machine other than the broker's, which has its own log. */
+    /** A command for a state machine that is separate from the broker and keeps its own log. */
     public static final int COMMAND = 62;
 
     private EntryKind() {}

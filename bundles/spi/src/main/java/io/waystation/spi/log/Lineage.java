@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The history of a log: which writer wrote which range of positions. It is a function of the
- * records, so it is the same on every replica and at both sites. Immutable.
+ * The history of a log: which writer wrote which range of positions. It is derived only from the
+ * records, so it is the same on every replica and at both disaster-recovery sites. Immutable.
  *
- * <p>A master draws a random {@linkplain BatchRecord#epochId epoch id} whenever it starts writing,
- * and puts it into each record. Two logs that contain the same epoch are therefore identical up to
- * the point where the first of them leaves it. Records from before feature level 3 belong to no
- * epoch.
+ * <p>An epoch is a sequence of records from one writer. A master generates a random {@linkplain
+ * BatchRecord#epochId epoch id} whenever it starts writing, and puts it into each record. Two logs
+ * that contain the same epoch are therefore identical up to the lower of the two positions at which
+ * that epoch ends. Records written below feature level 3 belong to no epoch.
  *
- * @param logId the id of the epoch that wrote position 0; 0 if the log is empty or began without an
- *     epoch
+ * @param logId the id of the epoch that contains position 0; 0 if the log is empty or began without
+ *     an epoch
  * @param epochs the newest {@link #EPOCHS_MAX} epochs, oldest first
  * @param endPosition where the last record ends
  * @param endChecksum checksum of the last record; 0 if it is unknown or there is none
@@ -55,14 +55,18 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
         FORKED,
         /** They began separately and have no record in common. */
         UNRELATED,
-        /** The known epochs prove none of the above. Compare records, or keep both logs. */
+        /**
+         * The known epochs are not enough to determine the relation. The caller must compare the
+         * records or keep both logs.
+         */
         UNKNOWN
     }
 
     /**
-     * The result of a comparison.
+     * The result of comparing two logs.
      *
-     * @param commonPosition up to which the logs are proven identical; 0 if nothing is proven
+     * @param commonPosition the position up to which the logs are proven identical; 0 if nothing is
+     *     proven
      */
     public record Comparison(Relation relation, long commonPosition) {
         /** Returns whether the other log is proven to have every record of this one. */
@@ -107,8 +111,8 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     }
 
     /**
-     * Returns the position at which the newest common epoch first ends in either log, or 0 if there
-     * is none.
+     * Finds the newest epoch that both logs contain, and returns the lower of its two end
+     * positions. Returns 0 if the logs have no epoch in common.
      */
     private long endOfCommonEpoch(Lineage other) {
         for (int own = epochs.size() - 1; own >= 0; own--) {
@@ -116,8 +120,9 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
             if (theirs >= 0) {
                 Epoch ownEnd = boundary(own + 1);
                 Epoch theirEnd = other.boundary(theirs + 1);
-                // A clone of a running master, such as a VM snapshot, continues the same epoch with
-                // different records.
+                // Detect an epoch that ends at the same position in both logs but with different
+                // checksums. This happens if a running master was cloned, for example by a VM
+                // snapshot. The logs are then proven identical only up to the start of the epoch.
                 boolean isContradicted =
                         ownEnd.startPosition == theirEnd.startPosition
                                 && ownEnd.previousChecksum != 0
@@ -131,7 +136,10 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
         return 0;
     }
 
-    /** Returns the last position at which both lineages name the same record, or 0. */
+    /**
+     * Returns the last epoch boundary or log end that has the same position and the same preceding
+     * record checksum in both lineages, or 0 if there is none.
+     */
     private long lastCommonBoundary(Lineage other) {
         for (int own = epochs.size(); own >= 0; own--) {
             Epoch point = boundary(own);

@@ -53,9 +53,9 @@ public interface MessageLog {
     }
 
     /**
-     * Returns the index of the last frame known to be applied, which is the lowest that {@link
-     * #truncateSuffix} accepts; 0 if unknown. After a crash it can be ahead of the store's applied
-     * index.
+     * Returns the index of the last frame known to be applied, or 0 if it is unknown. {@link
+     * #truncateSuffix} accepts no lower index. After a crash, this index can be higher than the
+     * store's applied index.
      */
     default long appliedIndex() {
         return 0;
@@ -70,12 +70,15 @@ public interface MessageLog {
      */
     void truncatePrefix(long firstIndexKept);
 
-    /** Durably deletes all frames and sets the next index and position, for a rebuild. */
+    /**
+     * Durably deletes all frames and sets the next index and position. Used when a replica is
+     * rebuilt.
+     */
     void reset(long nextIndex, long nextPosition);
 
     /**
-     * Returns the frame at an index, or null if it is out of range. Its payload stays valid while
-     * it is reachable.
+     * Returns the frame at an index, or null if the index is out of range. The payload buffer stays
+     * valid for as long as the caller holds a reference to it.
      */
     @Nullable LogFrame read(long index);
 

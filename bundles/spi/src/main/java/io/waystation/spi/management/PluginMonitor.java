@@ -16,7 +16,7 @@ public interface PluginMonitor {
     long TIMEOUT_MS = 2_000;
     int ITEMS_MAX = 200;
 
-    /** Returns the active alarms. An alarm ends when it is no longer returned. */
+    /** Returns the active alarms. An alarm is cleared when it is no longer returned. */
     default List<PluginAlarm> alarms() throws Exception {
         return List.of();
     }

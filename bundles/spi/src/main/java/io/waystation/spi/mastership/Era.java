@@ -8,16 +8,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A strategy epoch: the part of a group's log that one strategy writes, as decided by the
- * controller. The epoch with the higher {@code since} takes precedence.
+ * A strategy epoch: the part of a group's log that is written under one replication strategy. The
+ * controller decides when an epoch starts. Of two epochs, the one with the higher {@code since}
+ * takes precedence.
  *
- * @param strategy its name; empty in the first epoch, which uses the nodes' settings
+ * @param strategy the name of the strategy; empty in the first epoch, which uses the nodes'
+ *     settings
  * @param isSelfElected whether the replicas elect their master themselves
  * @param since the exclusive lower bound of the epoch's terms
- * @param start the last frame of the previous epoch, whose later frames are void; after {@code
- *     cluster recover}, index 0 and the term of the last known master
- * @param founders the initial members, by {@linkplain ReplicaIdentity#replicaId replica id}; a
- *     majority of them has the log up to the start
+ * @param start the last valid frame of the previous epoch; any later frames of that epoch are
+ *     invalid. After {@code cluster recover}, it has index 0 and the term of the last known master
+ * @param founders the initial members with their {@linkplain ReplicaIdentity#replicaId replica
+ *     ids}; a majority of them has the log up to {@code start}
  */
 public record Era(
         String strategy,

@@ -9,10 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The desired state of a self-electing group, on which its strategy converges.
+ * The desired state of a group whose replicas elect their master themselves. The group's
+ * replication strategy works towards this state.
  *
  * @param members the desired members, preferred master first
- * @param drained nodes that should not be master while another can be
+ * @param drained nodes that should not be master if another node can take that role
  * @param options as in {@link GroupDecision}
  * @param era the current strategy epoch
  */

@@ -40,65 +40,69 @@ public interface Mastership {
             };
 
     /**
-     * Registers this replica and subscribes to decisions. Call once per incarnation. The controller
-     * elects only among replicas that have joined.
+     * Registers this replica with the controller and subscribes to its decisions. Call it once each
+     * time the replica starts. The controller elects only among replicas that have joined.
      *
      * @param end the end of the replica's log
-     * @param decisions called serially on any thread, in ascending versions, possibly skipping
-     *     some; must not block. It receives only decisions that reflect this registration, and the
-     *     replica must not participate before the first
+     * @param decisions receives the decisions in ascending version order, possibly skipping some.
+     *     It is called serially on any thread and must not block. It receives only decisions that
+     *     reflect this registration, and the replica must not take part in replication before the
+     *     first one
      */
     void join(LogEnd end, Consumer<GroupDecision> decisions);
 
     /**
-     * Reports whether this incarnation has been compared with a master's log and has all of that
-     * master's committed records. A disk can be rolled back to an older state, so the controller
-     * elects among unverified replicas only when the whole in-sync set has reported, or after a
-     * bounded wait. Pass false before {@link #join}; a replica that never calls this counts as
-     * verified.
+     * Reports whether this replica is verified. It is verified if, since it started, its log has
+     * been compared with a master's log and has all of that master's committed records. This
+     * matters because a disk can be rolled back to an older state. The controller elects among
+     * unverified replicas only after the whole in-sync set has reported, or after a timeout. Pass
+     * false before {@link #join}; a replica that never calls this method counts as verified.
      */
     default void setVerified(boolean isVerified) {
         // The default implementation has no controller to notify.
     }
 
     /**
-     * Subscribes a self-electing replica to its desired state, instead of {@link #join}. Call once
-     * per incarnation.
+     * Subscribes to the desired state of a group whose replicas elect their master themselves. Such
+     * a replica calls this method instead of {@link #join}, once each time it starts.
      */
     default void takeOrders(SelfElectedReplica replica) {
         // The default implementation has no controller that supplies a desired state.
     }
 
     /**
-     * Requests, as master, a new in-sync set, provided that the controller's decision is still the
-     * expected one. The request is pending until a decision with a higher version shows the
-     * outcome. Idempotent.
+     * Asks the controller to change the in-sync set, provided that its current decision is still
+     * {@code expected}. Called by the master. The request is pending until a decision with a higher
+     * version shows the outcome. Idempotent.
      *
-     * @param inSync members, including the master
+     * @param inSync the new in-sync set, including the master
      */
     void alterInSync(GroupDecision expected, Set<NodeId> inSync);
 
     /**
-     * Returns when this master's lease expires; no other master can be elected before.
+     * Returns the time at which this master's lease expires. No other master can be elected before
+     * that time.
      *
-     * @return monotonic nanoseconds of this node's clock, already expired after a clock jump;
-     *     {@link Long#MIN_VALUE} without a lease
+     * @return a time in nanoseconds on this node's monotonic clock. After a clock jump it is in the
+     *     past, and without a lease it is {@link Long#MIN_VALUE}
      */
     long leaseUntilNs(Term term);
 
     /**
-     * Returns whether this master may acknowledge or commit with its log ending at a position. A
-     * majority of the voters must know an upper bound, to estimate the loss in an unclean election.
-     * Do not cache the result.
+     * Returns whether this master may acknowledge or commit records while its log ends at the given
+     * position. The position must not exceed a limit that is known to a majority of the
+     * controller's voters. The controller uses that limit to estimate the data loss of an unclean
+     * election. Do not cache the result.
      */
     default boolean covers(Term term, long position) {
         return true;
     }
 
     /**
-     * Starts a hand-over to an in-sync replica. A decision reports success; otherwise this master
-     * resumes after two seconds. A {@linkplain #takeOrders self-electing} replica is instructed to
-     * perform the hand-over itself.
+     * Starts handing the master role over to an in-sync replica. Success is reported by a new
+     * {@link GroupDecision}; without one, this master resumes after two seconds. If the replicas
+     * {@linkplain #takeOrders elect their master themselves}, this replica is instructed to perform
+     * the hand-over.
      *
      * @return false if this replica is neither a controller-elected master nor self-electing
      */
@@ -107,16 +111,18 @@ public interface Mastership {
     }
 
     /**
-     * Returns whether this master has just requested a hand-over. The successor need not have the
-     * records that it appends now, so writes should wait. True for at most a second at a time.
+     * Returns whether this master has just requested a hand-over. Writes should wait during that
+     * time, because the successor might not receive records that are appended now. The result is
+     * true for at most a second at a time.
      */
     default boolean isHandingOver() {
         return false;
     }
 
     /**
-     * Starts a hand-over to an in-sync replica that has all of this master's records and more. A
-     * decision reports success; otherwise this master resumes after two seconds. Idempotent.
+     * Starts handing the master role over to an in-sync replica whose log has all of this master's
+     * records and more. Success is reported by a new {@link GroupDecision}; without one, this
+     * master resumes after two seconds. Idempotent.
      *
      * @param common the last frame that both logs have; this log must have no record after it
      */
@@ -125,8 +131,9 @@ public interface Mastership {
     }
 
     /**
-     * Requests, as master, the next strategy after the current one has written its final frame.
-     * Retried until the controller announces a new {@link Era}.
+     * Asks the controller to switch the group to the next replication strategy. The master calls
+     * this after the current strategy has written its final frame. The request is retried until the
+     * controller announces a new {@link Era}.
      */
     default void changeStrategy(NextEra next) {
         // The default implementation has no controller to notify.

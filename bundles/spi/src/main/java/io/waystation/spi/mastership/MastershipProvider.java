@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 public interface MastershipProvider {
 
     /**
-     * Opens the interface for one incarnation of a replica, until {@link Mastership#leave}.
+     * Opens a replica's interface to the controller. It is valid for one run of the replica, until
+     * {@link Mastership#leave}.
      *
      * @param identity the replica's identity at its start
      * @param logEnd supplies the current log end for elections; polled on any thread and must not
@@ -29,15 +30,16 @@ public interface MastershipProvider {
 
     /**
      * Reports that this node's replica has stopped or cannot be opened, so that no election waits
-     * for it. It holds until the next {@link #open} of that group. Never blocks.
+     * for it. The report applies until the next {@link #open} of that group. Never blocks.
      */
     default void reportUnavailable(GroupName group) {
         // The default implementation has no controller to notify.
     }
 
     /**
-     * Subscribes to differences between this node's actual and desired replicas. Each is repeated
-     * about once a second until it is resolved. Call once.
+     * Subscribes to notifications about groups for which this node's replicas differ from the
+     * desired placement. A notification is repeated about once a second until the difference is
+     * resolved. Call this method once.
      *
      * @param placements called on any thread; must not block
      */

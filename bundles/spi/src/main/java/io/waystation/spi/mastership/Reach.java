@@ -1,10 +1,12 @@
 package io.waystation.spi.mastership;
 
 /**
- * The log positions reserved for a master, so that none is reused after an unclean election.
+ * The range of log positions that the controller reserves for a master, so that no position is
+ * reused after an unclean election.
  *
- * @param start beyond all positions of lost replicas; a master with a shorter log first writes a
- *     {@linkplain io.waystation.spi.log.EntryKind#HOLE gap} up to it
+ * @param start a position beyond all those that lost replicas may have used. A master whose log
+ *     ends earlier first writes a {@linkplain io.waystation.spi.log.EntryKind#HOLE gap} up to this
+ *     position
  * @param limit the exclusive upper bound, which the controller advances well before it is reached
  */
 public record Reach(long start, long limit) {

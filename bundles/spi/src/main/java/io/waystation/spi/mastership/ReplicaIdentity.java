@@ -22,7 +22,11 @@ public record ReplicaIdentity(
         return replicaId.equals(other.replicaId) && diskId.equals(other.diskId);
     }
 
-    /** Returns whether the end of the previous incarnation's log may be lost. */
+    /**
+     * Returns whether the replica may have lost the end of its log since its previous run. This is
+     * possible if that run did not fsync, did not shut down cleanly, and the operating system has
+     * rebooted since.
+     */
     public boolean mayLackTail(ReplicaIdentity before) {
         return !stoppedCleanly && !before.forcesToDevice && !bootId.equals(before.bootId);
     }

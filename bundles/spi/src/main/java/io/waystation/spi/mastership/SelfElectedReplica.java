@@ -14,13 +14,18 @@ import java.util.Set;
 @ConsumerType
 public interface SelfElectedReplica {
 
-    /** Returns the voting members on the master, and an empty set elsewhere. */
+    /**
+     * Returns the group's voting members if this replica is the master, and an empty set otherwise.
+     */
     Set<NodeId> members();
 
     /** Receives the desired state. Called repeatedly; the state may be up to a second old. */
     void want(GroupWish wish);
 
-    /** Returns, on the master, how long the group had no known master before this term. */
+    /**
+     * Returns how long the group had no known master before the current term. Applies only if this
+     * replica is the master.
+     */
     default long withoutMasterNs() {
         return 0;
     }

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes a stopped voter the only voter of its cluster, after a majority of the voters is lost.
- * Methods block for the disk. The caller must hold the lock of the data directory.
+ * Recovers the controller after a majority of its voting nodes is lost, by making one stopped node
+ * the only voter. Methods block on disk I/O. The caller must hold the lock of the data directory.
  *
  * <p>Both methods fail with a {@link io.waystation.spi.WaystationException} ({@code ERROR}) if the
  * node has no usable controller state.
@@ -23,8 +23,8 @@ import java.util.Set;
 @ProviderType
 public interface QuorumRecovery {
     /**
-     * A file in a replica's directory with the index of its last frame. If the log still ends
-     * there, the broker treats all of it as committed.
+     * The name of a file in a replica's directory that records the index of the replica's last
+     * frame. If the log still ends at that index, the broker treats the whole log as committed.
      */
     String COMMIT_MARKER = "recovered-commit";
 

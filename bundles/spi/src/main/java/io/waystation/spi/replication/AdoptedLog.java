@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Marks a log that was copied from another site or restored from a backup. All replicas of the
- * group restart with the same frames, all of them committed, and without any other {@link LogMeta}.
- * A strategy that chooses its own terms must continue above {@link #lastTerm}.
+ * Marks a log as adopted, which means that it was copied from another site or restored from a
+ * backup. All replicas of the group then restart with the same frames, all of which are committed,
+ * and with no other {@link LogMeta} values. A strategy that chooses its own terms must use terms
+ * above {@link #lastTerm}.
  */
 public final class AdoptedLog {
     private static final String NAME = "adopted";
@@ -27,7 +28,10 @@ public final class AdoptedLog {
         log.meta().put(NAME, ByteBuffer.allocate(Long.BYTES).putLong(term).array());
     }
 
-    /** Returns the highest term of either site at the adoption, or nothing for any other log. */
+    /**
+     * Returns the higher of the last terms of the adopted log and of the log that it replaced, or
+     * empty if the log was not adopted.
+     */
     public static Optional<Term> lastTerm(LogMeta meta) {
         return Optional.ofNullable(meta.get(NAME))
                 .map(stored -> new Term(ByteBuffer.wrap(stored).getLong()));

@@ -19,8 +19,8 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
     public static final GroupOptions DEFAULT = new GroupOptions(2, BelowMinimum.REFUSE, 1000);
 
     /**
-     * The option that names the strategy whose guarantee applies, for a strategy that can act as
-     * another.
+     * The name of the option that selects which strategy's guarantee applies. It is used by a
+     * strategy that {@linkplain ReplicationStrategy#canActAs can act as} another one.
      */
     public static final String STRATEGY = "strategy";
 

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The broker's service for this node's quarantine, which holds truncated log tails and replaced
- * stores. Both are read in the same way. Thread-safe; methods block on disk reads, and throw {@link
+ * The broker's service for accessing this node's quarantine. The quarantine preserves log tails
+ * that were truncated and whole stores that were replaced; the methods that read a tail also read a
+ * store. Thread-safe; methods block on disk reads, and throw {@link
  * io.waystation.spi.WaystationException} ({@code ERROR}) for a corrupt or unreadable file.
  */
 @ProviderType
@@ -44,17 +45,17 @@ public interface GroupQuarantines {
     boolean remove(String id);
 
     /**
-     * Reads the encoded envelopes of the JMS messages that were committed in a tail, like {@link
-     * #read}. An envelope with a {@code BODY_LENGTH} is incomplete. The tail's uncommitted sends
-     * follow last, marked with a {@code TRANSACTION}.
+     * Reads the JMS messages of a tail as encoded envelopes, like {@link #read}. Committed messages
+     * come first. Uncommitted sends follow, and have a {@code TRANSACTION} field. An envelope that
+     * has a {@code BODY_LENGTH} field is incomplete.
      */
     default boolean readJms(String id, Predicate<byte[]> envelopes) {
         return group(id).isPresent();
     }
 
     /**
-     * Returns an English description of the data that a complete read of an entry skipped; empty if
-     * nothing was skipped.
+     * Returns an English description of any data that was skipped when a quarantine entry was read
+     * to its end; empty if nothing was skipped.
      */
     default String omission(String id) {
         return "";

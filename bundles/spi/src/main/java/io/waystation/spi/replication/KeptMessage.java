@@ -19,7 +19,10 @@ public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) 
      */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Creates a message that can be republished only if it is an ordinary one. */
+    /**
+     * Creates a quarantined message with the default due time: 0 for an ordinary message, and
+     * {@link #NEVER} for any other kind.
+     */
     public KeptMessage(Kind kind, Term term, ByteBuffer message) {
         this(kind, term, message, kind == Kind.SENT ? 0 : NEVER);
     }
@@ -32,7 +35,7 @@ public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) 
         DELAYED,
         /** A half message. */
         HALF,
-        /** A scheduled or half message that the broker had enqueued. */
+        /** A scheduled or half message that the broker had already delivered to its queue. */
         DELIVERED
     }
 }

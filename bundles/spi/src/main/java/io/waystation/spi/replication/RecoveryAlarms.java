@@ -3,7 +3,9 @@ package io.waystation.spi.replication;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
-/** The alarms that any strategy raises about elections among restarted replicas. */
+/**
+ * Creates the alarms that replication strategies raise about elections among restarted replicas.
+ */
 public final class RecoveryAlarms {
     /** The kind of the {@link #electedWithout} alarm, whose subject is the missing node. */
     public static final String ELECTED_WITHOUT = "ELECTED_WITHOUT_REPLICA";

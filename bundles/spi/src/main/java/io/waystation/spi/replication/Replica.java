@@ -66,8 +66,8 @@ public interface Replica extends AutoCloseable {
     }
 
     /**
-     * Stops replication in bounded time. Batches in flight stay in the log; the next instance
-     * resolves them.
+     * Stops replication in bounded time. Batches in flight stay in the log, and are committed or
+     * truncated after the replica is next opened.
      */
     @Override
     void close();

@@ -21,14 +21,14 @@ public interface ReplicaListener {
     void onCommitted(long index);
 
     /**
-     * Allows sends in records up to a position to be acknowledged before their commit, for
-     * asynchronous replication. All other requests wait for the commit. Master only.
+     * Allows the broker to acknowledge sends up to a log position before they are committed, for
+     * asynchronous replication. All other requests still wait for the commit. Master only.
      */
     void onAcknowledged(long position);
 
     /**
-     * Fails the requests in flight with a retryable error, because their guarantee cannot be met.
-     * Their records stay in the log and may still commit. Master only.
+     * Fails the requests in flight with a retryable error, because their durability guarantee
+     * cannot be met. Their records stay in the log and may still commit. Master only.
      *
      * @param reason the error text for clients
      */
@@ -49,24 +49,25 @@ public interface ReplicaListener {
     void onSlave(Term term, @Nullable NodeId master);
 
     /**
-     * Returns whether all calls of {@link #onMaster} and {@link #onSlave} have taken effect.
-     * Earlier proposals belong to a previous mastership, even if the term is the same.
+     * Returns whether the broker has processed all calls of {@link #onMaster} and {@link #onSlave}.
+     * Until it has, any record that it proposes belongs to this replica's previous period as
+     * master, even if the term is the same.
      */
     boolean isMastershipKnown();
 
     /**
-     * Requests a rebuild, because the frames that this slave lacks no longer exist. The broker
-     * downloads a snapshot and, if the rebuild is still needed, quarantines unapplied frames,
-     * replaces the store and opens a replica with a new identity. Repeat the call while the
-     * condition persists.
+     * Requests a rebuild of this slave, because the frames that it lacks no longer exist. The
+     * broker first downloads a snapshot. If the rebuild is then still needed, it quarantines
+     * unapplied frames, replaces the store and opens a replica with a new identity. Repeat the call
+     * while the condition persists.
      *
      * @param from the node that supplies the snapshot
      */
     void onRebuild(NodeId from);
 
     /**
-     * Reports the replicas that could take over, for display only. For strategies that have not
-     * joined {@link io.waystation.spi.mastership.Mastership}.
+     * Reports the replicas that could take over as master, for display only. It is meant for
+     * strategies that do not call {@link io.waystation.spi.mastership.Mastership#join}.
      */
     void onInSync(Set<NodeId> inSync);
 

@@ -21,8 +21,9 @@ public interface ReplicationStrategy {
     }
 
     /**
-     * Returns whether running replicas can switch to another strategy's guarantee, as named by
-     * {@link GroupOptions#STRATEGY}. Otherwise the log is handed over to that strategy.
+     * Returns whether this strategy's running replicas can provide the guarantee of the named
+     * strategy when {@link GroupOptions#STRATEGY} selects it. If they cannot, a change to that
+     * strategy hands the log over to its implementation.
      */
     default boolean canActAs(String strategy) {
         return false;

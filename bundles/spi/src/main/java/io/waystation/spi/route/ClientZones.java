@@ -6,8 +6,8 @@ import java.net.InetAddress;
 import java.util.Locale;
 
 /**
- * Determines a client's zone: the declared one, else that of its address, else a default. Zone
- * names are case-insensitive. Thread-safe and non-blocking.
+ * Determines a client's zone. This is the zone that the client declares, otherwise the zone of its
+ * address, otherwise a default. Zone names are case-insensitive. Thread-safe and non-blocking.
  */
 public final class ClientZones {
     private final String defaultZone;

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The routes that brokers publish and name servers serve. This is soft state, which its owner can
- * republish. Updates with an older term are ignored. Thread-safe and non-blocking.
+ * The routes that brokers publish and name servers serve. Routes are soft state: the broker that
+ * published one can publish it again. Updates with an older term are ignored. Thread-safe and
+ * non-blocking.
  */
 @ProviderType
 public interface RouteRegistry {

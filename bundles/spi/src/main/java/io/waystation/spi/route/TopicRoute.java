@@ -12,10 +12,16 @@ package io.waystation.spi.route;
 public record TopicRoute(
         String topic, int readQueues, int writeQueues, int permissions, int systemFlag) {
 
-    /** Marks a local-first topic. Not sent to clients. */
+    /**
+     * The flag in {@code permissions} that marks a local-first topic, whose traffic stays in the
+     * client's zone where possible. Not sent to clients.
+     */
     public static final int LOCAL_FIRST = 16;
 
-    /** Marks an automatically created topic, which all groups host. Not sent to clients. */
+    /**
+     * The flag in {@code permissions} that marks an automatically created topic, which all groups
+     * host. Not sent to clients.
+     */
     public static final int AUTOMATIC = 32;
 
     public boolean isLocalFirst() {

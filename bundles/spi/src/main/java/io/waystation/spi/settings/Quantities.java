@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * Converts sizes and durations such as {@code 10GB} and {@code 72h} to a setting's unit. Stateless.
  */
 final class Quantities {
-    /** Three decimals are not accepted: 1.000 means a thousand in many countries. */
+    /**
+     * Matches a number followed by a unit. At most two decimal places are accepted, because 1.000
+     * means one thousand in many countries.
+     */
     private static final Pattern QUANTITY =
             Pattern.compile("([0-9]{1,19}(?:\\.[0-9]{1,2})?)\\h*([a-z%]+)");
 
@@ -50,8 +53,9 @@ final class Quantities {
     private Quantities() {}
 
     /**
-     * Returns the quantity as a whole number of the unit that the key names, as {@code intervalMs}
-     * and {@code bytesMax} do. Sizes are powers of 1024.
+     * Converts a quantity to a whole number in the unit of a setting. The unit is taken from the
+     * setting's key, such as milliseconds for {@code intervalMs} and bytes for {@code bytesMax}.
+     * Sizes are powers of 1024.
      *
      * @return empty if the units do not match, or the result would have to be rounded
      */

@@ -12,8 +12,8 @@ public enum Scope {
     /** The cluster's layout. Stored in the configuration document and applied immediately. */
     CLUSTER,
     /**
-     * The consoles of all nodes. Stored outside the configuration document, whose history must
-     * contain no secrets.
+     * The consoles of all nodes. Stored outside the configuration document, because that document's
+     * history must not contain secrets.
      */
     CONSOLE
 }

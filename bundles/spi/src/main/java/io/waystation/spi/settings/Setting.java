@@ -48,8 +48,9 @@ public record Setting(
     }
 
     /**
-     * Converts a user's text to a value. A text that is valid as written keeps that meaning, so
-     * secrets and paths can contain quotes and {@code #}.
+     * Converts a user's text to a value. The text is first parsed as written, so that secrets and
+     * paths can contain quotes and {@code #}. Only if that fails are quotes, comments and units
+     * interpreted.
      *
      * @throws IllegalArgumentException with a message for the user, which never contains a secret
      */
@@ -70,8 +71,8 @@ public record Setting(
     }
 
     /**
-     * Returns the form in which a value is stored: {@code 72} for {@code 3d}. Invalid text is
-     * returned unchanged.
+     * Returns the canonical form in which a value is stored, such as {@code 72} for {@code 3d} in a
+     * setting measured in hours. Invalid text is returned unchanged.
      */
     public String normalize(String text) {
         try {
@@ -95,7 +96,8 @@ public record Setting(
     }
 
     private String invalid(String text) {
-        // A value that mentions a secret may be two lines that were joined by accident.
+        // Also hide a value that contains "secret": the line of a secret setting may have been
+        // joined to this one by accident.
         boolean hide = type.isSecret() || text.contains("secret");
         return key + " must be " + type.range() + (hide ? "" : ", not '" + text + "'");
     }

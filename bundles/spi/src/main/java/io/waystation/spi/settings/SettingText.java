@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Reads values as people write them: quoted, in capitals, with a unit or a comment. Stateless. */
+/**
+ * Normalizes and formats the text of setting values. It accepts quotes, upper case, units and
+ * trailing comments. Stateless.
+ */
 public final class SettingText {
 
     private static final Pattern COMMENT = Pattern.compile("(^|\\h)#.*");
@@ -53,7 +56,8 @@ public final class SettingText {
         String bare = bare(text).replace('，', ',');
         String lowerCase = bare.toLowerCase(Locale.ROOT);
         return switch (setting.type()) {
-            // An invalid secret that begins with '#' must not turn into "no secret".
+            // Do not strip a secret that begins with '#' as a comment. An invalid secret would
+            // otherwise become empty, which means that no secret is set.
             case ValueType.Secret _ -> text.startsWith("#") ? text : withoutComment(text);
             case ValueType.Flag _ ->
                     switch (lowerCase) {

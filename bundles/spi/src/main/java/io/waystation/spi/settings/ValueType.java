@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 public interface ValueType {
 
     /**
-     * Converts the exact form of a value. {@link Setting#parse} also accepts quotes and units.
+     * Parses a value that is written in canonical form, without quotes or units. Use {@link
+     * Setting#parse} to accept those too.
      *
      * @return a {@code String}, {@code String[]}, {@code Boolean}, {@code Integer} or {@code Long}
      * @throws IllegalArgumentException if the text is not a valid value
@@ -121,7 +122,10 @@ public interface ValueType {
         }
     }
 
-    /** One or more durations; the value is the text. */
+    /**
+     * A list of one or more durations. Parsing validates the list and returns it as a {@code
+     * String}.
+     */
     record Times() implements ValueType {
         private static final int COUNT_MAX = 64;
         private static final Pattern TIMES =
@@ -294,7 +298,7 @@ public interface ValueType {
         }
     }
 
-    /** Path of a file, which need not exist yet; the value is the text. */
+    /** The path of a file, which need not exist yet; the value is a {@code String}. */
     record FilePath() implements ValueType {
         @Override
         public Object parse(String text) {

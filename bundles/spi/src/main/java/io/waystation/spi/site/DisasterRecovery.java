@@ -44,9 +44,9 @@ public interface DisasterRecovery {
     /**
      * The result of a switchover or failover.
      *
-     * @param changed false if the site was the primary already
-     * @param position up to which the new primary has the old primary's log
-     * @param digests by site, as compared before a switchover; empty otherwise
+     * @param changed false if the site was already the primary
+     * @param position the position up to which the new primary has the old primary's log
+     * @param digests the digest of each site, as compared before a switchover; otherwise empty
      */
     record Transition(
             GroupName group,
@@ -57,7 +57,7 @@ public interface DisasterRecovery {
             Map<String, LogSource.Digest> digests) {}
 
     /**
-     * A node of either site, or the witness.
+     * A node of either site, or the witness that arbitrates between the sites.
      *
      * @param node its id; empty if it has never responded
      * @param masterOf the groups whose master it is within its site
@@ -99,14 +99,14 @@ public interface DisasterRecovery {
     }
 
     /**
-     * Makes the copy at a site the primary, and returns once it accepts writes. The caller confirms
-     * that the other site accepts none.
+     * Makes the copy at a site the primary, and returns once it accepts writes. By calling this
+     * method, the caller confirms that the other site no longer accepts writes.
      */
     Transition failover(GroupName group, String site);
 
     /**
-     * Starts replacing the copy at a site with a snapshot of the other site, which is promoted
-     * first if neither accepts writes.
+     * Starts replacing the copy at a site with a snapshot of the other site. If neither site
+     * accepts writes, the other site is first promoted to primary.
      */
     void reseed(GroupName group, String site);
 }

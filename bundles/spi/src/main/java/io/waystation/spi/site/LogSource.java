@@ -40,9 +40,9 @@ public interface LogSource {
     record Digest(long position, long queues, String offsets, String state) {}
 
     /**
-     * Reads the records that follow a point.
+     * Reads the records that follow the log position {@code after}.
      *
-     * @param bytesMax the read ends with the record that reaches this size
+     * @param bytesMax the size limit; the record that reaches it is the last one returned
      * @param waitMs how long to wait if there is no record yet
      */
     Read read(LogPoint after, int bytesMax, long waitMs);
@@ -53,8 +53,8 @@ public interface LogSource {
     }
 
     /**
-     * Returns the end of the last committed record that ends at or before a position, or nothing if
-     * the log no longer has one. Only its position and checksum are set.
+     * Finds the last committed record that ends at or before a position. Returns its end position
+     * and checksum, without the running totals, or empty if the log no longer has such a record.
      */
     default Optional<LogPoint> pointAtOrBefore(long position) {
         return Optional.empty();
@@ -64,8 +64,8 @@ public interface LogSource {
     Digest digest();
 
     /**
-     * Prevents retention from deleting the records after a point, unless the disk is short of
-     * space.
+     * Prevents retention from deleting the records after the given log position, unless the disk is
+     * short of space.
      */
     void retain(LogPoint after);
 

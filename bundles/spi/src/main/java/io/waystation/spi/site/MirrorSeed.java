@@ -6,9 +6,9 @@ import java.nio.file.Path;
 
 /**
  * Replaces the data of a {@linkplain SiteRole#STALE stale} replica with a snapshot of the primary.
- * Replicas with old and new data must never meet, so the caller moves all replicas of a site
- * through the phases together, with the same snapshot. Methods block; each phase is durable, and a
- * failed step can be repeated.
+ * A replica with the old data must never communicate with one that has the new data. The caller
+ * therefore moves all replicas of a site through the phases together, with the same snapshot.
+ * Methods block; each phase is durable, and a failed step can be repeated.
  */
 @ProviderType
 public interface MirrorSeed {

@@ -9,9 +9,10 @@ import java.util.Map;
 @ProviderType
 public interface SharedSettings {
     /**
-     * Values that are replaced together. They contain secrets.
+     * A set of settings that is replaced as a whole. The values contain secrets.
      *
-     * @param version grows with each change at either site; 0 before the first exchange
+     * @param version increases with each change at either site; 0 before the sites first exchange
+     *     settings
      */
     record Section(String name, long version, Map<String, String> values) {
         @Override
@@ -24,11 +25,12 @@ public interface SharedSettings {
     List<Section> export();
 
     /**
-     * Gives local changes a new version, and adopts the other site's newer sections. One node of
-     * each site calls it periodically.
+     * Assigns a new version to each locally changed section, and adopts the other site's newer
+     * sections. One node of each site calls it periodically.
      *
-     * @param remote empty while the other site is unreachable
-     * @param isPrimary whether this site's values win the first exchange
+     * @param remote the other site's sections; empty while that site is unreachable
+     * @param isPrimary whether this site's values take precedence when the sites first exchange
+     *     settings
      */
     void merge(List<Section> remote, boolean isPrimary);
 }

@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 @ProviderType
 public interface SiteAuthority {
     /**
-     * Bounds the writes of a primary in one epoch.
+     * Limits how long and how much a primary site may write in one {@link SiteEpoch}.
      *
-     * @param epoch number of the epoch
-     * @param untilNs end of the site lease on the node's monotonic clock; ignored without a witness
-     * @param bytesLimit highest {@link LogPoint#bytes} that the log may reach
-     * @param throttledBytes writes slow down over this many bytes before the limit
+     * @param epoch the number of the epoch
+     * @param untilNs the end of the site lease on the node's monotonic clock; ignored if no witness
+     *     is configured
+     * @param bytesLimit the highest {@link LogPoint#bytes} that the log may reach
+     * @param throttledBytes writes are throttled once the log is within this many bytes of the
+     *     limit
      */
     record Permit(int epoch, long untilNs, long bytesLimit, long throttledBytes) {
         /** Creates a permit without throttling. */
@@ -40,32 +42,38 @@ public interface SiteAuthority {
     record Promotion(int epoch, long logId, int nextEpoch, long knownPosition) {}
 
     /**
-     * Reports the state of the other site. This ends the wait of a restarted primary, and fences a
-     * primary whose epoch is lower.
+     * Reports the state of the other site. A restarted primary delays writes while it checks
+     * whether the other site has taken over, and this report ends that delay. A primary whose epoch
+     * is lower than the reported one is fenced.
      *
-     * @param epoch number of the other site's epoch
-     * @param primaryAddress where clients reach its master if it is the primary; otherwise empty
-     * @param primaryZone that master's zone, which local-first routes need
+     * @param epoch the number of the other site's epoch
+     * @param primaryAddress the client address of the other site's master if that site is the
+     *     primary; otherwise empty
+     * @param primaryZone that master's zone, which is needed to route local-first topics
      */
     void observe(int epoch, String primaryAddress, String primaryZone);
 
     /**
-     * Reports the feature level of the other site. A linked log gets a lineage once both sites are
-     * at level 3.
+     * Reports the feature level of the other site. A log that is replicated between sites starts
+     * recording its {@link io.waystation.spi.log.Lineage} only once both sites are at level 3.
      */
     default void observeFeatureLevel(int level) {}
 
-    /** Replaces the permit. With a witness configured, a primary writes only while it has one. */
+    /**
+     * Replaces the write permit. If a witness is configured to arbitrate between the sites, a
+     * primary accepts writes only while it has a permit.
+     */
     void permit(Permit permit);
 
     /**
-     * Lets a slave serve reads until its master's site lease ends, on this node's monotonic clock.
+     * Lets a slave serve reads until its master's site lease expires. {@code untilNs} is that time
+     * on this node's monotonic clock.
      */
     void permitReads(int epoch, long untilNs);
 
     /**
-     * Refuses new writes for a time, and completes with the end of the log once those in flight are
-     * committed. A new epoch or a new master ends the pause.
+     * Refuses new writes for the given duration. The future completes with the end of the log once
+     * the writes in flight are committed. A new epoch or a new master ends the pause.
      */
     CompletableFuture<LogPoint> pause(long durationMs);
 
@@ -73,11 +81,12 @@ public interface SiteAuthority {
     void resume();
 
     /**
-     * On a paused primary, starts the next epoch. An unlinked group names its own site to start the
-     * first epoch. A linked group names the other site, which takes over when it applies the
-     * record.
+     * Starts the next epoch with the given site as primary. This site must be the primary and must
+     * be paused. For a group that is not linked to another site yet, pass this site's name to start
+     * the first epoch. For a linked group, pass the other site's name; that site takes over when it
+     * applies the record that starts the epoch.
      *
-     * @param end what {@link #pause} returned; the call fails if the log has grown since
+     * @param end the result of {@link #pause}; the call fails if the log has grown since
      */
     CompletableFuture<LogPoint> assign(String primary, LogPoint end);
 
@@ -98,21 +107,23 @@ public interface SiteAuthority {
     CompletableFuture<LogPoint> promote(int epoch);
 
     /**
-     * Makes this site the primary, whatever its role. The caller ensures that the other site cannot
-     * write. The log continues after one gap for each epoch up to the new one; only the first epoch
-     * of an empty log has none.
+     * Makes this site the primary, whatever its role. The caller must ensure that the other site
+     * cannot write. The log skips one fixed-size range of positions for each epoch after its
+     * current one, up to and including the new one. Nothing is skipped if an empty log starts its
+     * first epoch.
      */
     default CompletableFuture<LogPoint> promote(Promotion promotion) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("promote"));
     }
 
     /**
-     * Durably marks a log as {@link SiteRole#STALE}. A primary must be paused.
+     * Durably marks this site's log as {@link SiteRole#STALE}, so that it waits to be replaced with
+     * a snapshot. If this site is a primary, it must be paused.
      *
      * @param primary the epoch of the other site
-     * @param divergence records from this position on are quarantined; -1 if it is unknown. In that
-     *     case, or if the snapshot lacks the records before it, the whole store is kept when it is
-     *     replaced
+     * @param divergence the position from which records are quarantined, or -1 if it is unknown. If
+     *     it is unknown, or if the snapshot lacks the records before it, the whole store is
+     *     preserved when it is replaced
      */
     CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence);
 }

@@ -4,12 +4,13 @@ package io.waystation.spi.site;
  * A period in which one site is the primary of a group. A record in the group's log starts it.
  *
  * @param logId chosen at random when the group is first linked; identifies the log at both sites
- * @param number starts at 1 and grows with every switchover and failover
- * @param primary name of the site that may write
- * @param position of the record that starts this epoch
- * @param forkPosition end of the log before that record; less than {@code position} after a
+ * @param number starts at 1 and increases with every switchover and failover
+ * @param primary the name of the site that may write
+ * @param position the position of the record that starts this epoch
+ * @param forkPosition the end of the log before that record; less than {@code position} after a
  *     failover
- * @param parentPosition of the record that started the previous epoch; -1 in the first epoch
+ * @param parentPosition the position of the record that started the previous epoch; -1 in the first
+ *     epoch
  */
 public record SiteEpoch(
         long logId,
@@ -27,8 +28,9 @@ public record SiteEpoch(
     }
 
     /**
-     * Returns the position from which a log in this epoch may differ from one in a rival epoch, if
-     * neither was restored or rolled back. Only a comparison of lineages or records is proof.
+     * Estimates the position from which a log in this epoch may differ from a log in the competing
+     * epoch {@code winner}. The estimate assumes that neither log was restored or rolled back. To
+     * be certain, compare the lineages or the records.
      */
     public long divergenceFrom(SiteEpoch winner) {
         return winner.parentPosition == position

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One replica on this node. While it is closed, {@link #authority} and the methods of {@link
- * #source} fail with {@code RETRY}.
+ * The disaster-recovery interface of one replica on this node. While the replica is closed, {@link
+ * #authority} and the methods of {@link #source} fail with {@code RETRY}.
  */
 @ProviderType
 public interface SiteGroup {
@@ -27,12 +27,18 @@ public interface SiteGroup {
     /** Returns read access to the committed log. */
     LogSource source();
 
-    /** Returns control over writes. Do not cache it: it changes when the replica is reopened. */
+    /**
+     * Returns the interface that controls this replica's permission to write. Do not cache it: it
+     * changes when the replica is reopened.
+     */
     SiteAuthority authority();
 
-    /** Returns the means to replace this replica's data with a snapshot. */
+    /** Returns the interface for replacing this replica's data with a snapshot. */
     MirrorSeed seed();
 
-    /** Returns alarms that last at most until this replica stops accepting writes. */
+    /**
+     * Returns the interface for raising alarms. They are cleared at the latest when this replica
+     * stops accepting writes.
+     */
     ReplicaAlarms alarms();
 }

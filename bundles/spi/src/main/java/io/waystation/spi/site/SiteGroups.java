@@ -4,7 +4,10 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
 
-/** The replicas on this node, as a link sees them. An OSGi service of the broker. */
+/**
+ * Gives the disaster-recovery link access to the replicas on this node. An OSGi service of the
+ * broker.
+ */
 @ProviderType
 public interface SiteGroups {
     /**

@@ -5,13 +5,14 @@ package io.waystation.spi.status;
  *
  * @param inPerSecond messages stored per second
  * @param outPerSecond messages delivered per second
- * @param storedTotal the total that the cluster status shows
+ * @param storedTotal the total number of messages stored (RocketMQ's {@code putMessageTimesTotal}),
+ *     which the cluster status shows
  * @param diskRatio used share of the disk, 0 to 1
  * @param heapRatio used share of the heap, 0 to 1
  * @param latencyMs recent send latency
  * @param inTotal messages acknowledged
  * @param outTotal messages delivered
- * @param sendQueueBytes sends waiting to be written
+ * @param sendQueueBytes the size of the sends that are waiting to be written
  * @param latencyHistogram the encoded send latencies; empty if they are not reported
  */
 public record ReplicaStatistics(

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads a broker's runtime table. Its keys are released and must not change. */
+/**
+ * Decodes a broker's runtime information. The keys must not change, because released versions use
+ * them.
+ */
 record StatusDecoder(Map<String, String> table) {
     private static final String PREFIX = "waystation.";
     private static final String CLIENT = "client ";
@@ -67,8 +70,8 @@ record StatusDecoder(Map<String, String> table) {
     }
 
     /**
-     * Returns whether a key has the form {@code topic@zone}. Client ids and alarm subjects are
-     * excluded, since they can contain the same separator.
+     * Returns whether a key has the form {@code topic@zone}. Keys of clients and alarms are
+     * excluded, because they can also contain an at sign.
      */
     private static boolean isZoneCount(String key) {
         return key.indexOf('@') > 0 && !key.startsWith(CLIENT) && !key.startsWith(PREFIX);
@@ -91,8 +94,8 @@ record StatusDecoder(Map<String, String> table) {
     }
 
     /**
-     * Returns the first number of a value. A rate has one number per time window, shortest window
-     * first.
+     * Returns the first number in the value of a key. The value of a rate lists one number per time
+     * window, so this is the rate over the shortest window.
      */
     private double first(String key) {
         String value = table.getOrDefault(key, "").strip();

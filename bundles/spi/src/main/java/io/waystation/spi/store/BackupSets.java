@@ -15,10 +15,10 @@ import java.util.List;
 public interface BackupSets {
 
     /**
-     * Creates the directory, for its owner only, and marks it as an incomplete backup. Call it
-     * before any group is written to the subdirectory of its name.
+     * Creates the backup directory with owner-only permissions, and marks it as an incomplete
+     * backup. Call it before writing any group; each group goes into a subdirectory named after it.
      *
-     * @param directory empty or absent
+     * @param directory must be empty or not exist
      */
     void begin(Path directory, List<GroupName> groups);
 
@@ -29,6 +29,9 @@ public interface BackupSets {
      */
     void complete(Path directory, List<String> warnings);
 
-    /** Empties the directory of a failed backup for another attempt, unless it holds a group. */
+    /**
+     * Empties the directory of a failed backup, so that it can be used for another attempt. Does
+     * nothing if the directory already holds the backup of any group.
+     */
     void abandon(Path directory);
 }

@@ -53,16 +53,17 @@ public interface GroupStore extends AutoCloseable {
     StateTable state();
 
     /**
-     * Makes everything before a position unreadable and eligible for deletion. Durable with the
-     * next applied frames.
+     * Makes everything before a position unreadable and eligible for deletion. The trim becomes
+     * durable together with the frames that are applied next.
      */
     void trim(long position);
 
     StoreStatus status();
 
     /**
-     * Returns whether this store may be closed and opened again automatically after a failure. Not
-     * after a failed fsync: the operating system may then serve data that never reached the device.
+     * Returns whether this store may be closed and reopened automatically after a failure. Returns
+     * false after a failed fsync, because the operating system may then serve data that never
+     * reached the device.
      */
     default boolean isSafeToReopen() {
         return true;
@@ -97,7 +98,7 @@ public interface GroupStore extends AutoCloseable {
         return backup(directory, origin, progress);
     }
 
-    /** Starts a pass over the checksums of the data that is stored now. */
+    /** Starts a scrub, which verifies the checksums of all data that is currently stored. */
     default StoreScrub scrub() {
         return () -> StoreScrub.DONE;
     }

@@ -18,11 +18,11 @@ public interface MessageFinder {
     boolean at(long position, MessageSink sink);
 
     /**
-     * Reads the body of another kind of entry at a position; the buffer is valid only during the
+     * Reads the body of a non-message entry at a position. The buffer is valid only during the
      * call.
      *
-     * @param kind see {@link io.waystation.spi.log.EntryKind}
-     * @return false if there is none of that kind, or it is not applied or already trimmed
+     * @param kind the expected {@link io.waystation.spi.log.EntryKind}
+     * @return false if there is no entry of that kind, or it is not applied or already trimmed
      */
     boolean entryAt(long position, int kind, Consumer<ByteBuffer> body);
 
@@ -53,16 +53,17 @@ public interface MessageFinder {
     long positionKeeping(long bytesMax);
 
     /**
-     * Returns the disk space in bytes that a trim to a position would free, beyond what earlier
-     * trims free. The default counts log bytes, which suits only a store without files.
+     * Returns the additional disk space, in bytes, that trimming the log to a position would free.
+     * The default implementation counts log bytes, which is accurate only for a store without
+     * files.
      */
     default long bytesBefore(long position) {
         return Math.max(0, position - positionAt(0));
     }
 
     /**
-     * Returns the lowest position at which a trim frees at least this much disk space or, if none
-     * does, as much as possible.
+     * Returns the lowest trim position that frees at least {@code bytes} of disk space. If no
+     * position frees that much, returns the lowest one that frees as much as possible.
      */
     default long positionFreeing(long bytes) {
         return positionKeeping(Math.max(0, bytesBefore(positionAt(Long.MAX_VALUE)) - bytes));

@@ -75,11 +75,15 @@ public interface QueueIndex {
     }
 
     /**
-     * Returns the first gap that ends after an offset, or null. May read from disk if there is one.
+     * Returns the first offset gap that ends after the given offset, or null if there is none. May
+     * read from disk if there is such a gap.
      */
     @Nullable Hole holeFrom(long offset);
 
-    /** Returns how many offsets from this one on are in gaps. */
+    /**
+     * Returns the number of offsets at or after {@code offset} that lie in gaps and so have no
+     * message.
+     */
     default long holesFrom(long offset) {
         long count = 0;
         for (Hole gap = holeFrom(offset); gap != null; gap = holeFrom(gap.end())) {

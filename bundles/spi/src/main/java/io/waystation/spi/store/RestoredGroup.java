@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A restored broker group that is not in {@code broker.groups}, and that the new cluster has yet to
- * create. Immutable.
+ * A broker group that was restored from a backup and that the new cluster still has to create,
+ * because it is not listed in the {@code broker.groups} setting. Immutable.
  *
  * @param members the nodes that have restored its store
  */

@@ -39,8 +39,8 @@ public final class StateChanges {
     }
 
     /**
-     * Inserts a key that must not exist. If it is deleted soon, the store can skip both disk
-     * writes.
+     * Inserts a key that must not exist yet. If the key is deleted again soon, the store need not
+     * write either change to disk.
      */
     public void putNew(byte[] key, byte[] value) {
         isNew.set(keys.size());

@@ -135,7 +135,8 @@ public record CertificateIssuer(Path workDirectory) {
 
     private static void run(List<String> command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        // Do not pass the node's JVM options to keytool: a Java agent would find its port in use.
+        // Do not pass the node's JVM options to keytool. They may start a Java agent, whose port
+        // the node already uses.
         builder.environment()
                 .keySet()
                 .removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));

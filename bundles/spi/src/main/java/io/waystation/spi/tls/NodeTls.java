@@ -31,14 +31,16 @@ public interface NodeTls {
     Optional<TlsIdentity> identity();
 
     /**
-     * Loads the identity of a port that has its own. It is reloaded when its files change, and the
-     * expiry alarm covers it. An invalid replacement is reported and ignored.
+     * Loads the key and certificates of a port that does not use the node's identity. They are
+     * reloaded when their files change, and are covered by the certificate expiry alarm. If the
+     * changed files are invalid, the error is reported and the change is ignored.
      *
-     * @param setting names the files in errors and in the status; replaces a watch of that name
+     * @param setting the name by which errors and the status refer to the files; an earlier watch
+     *     with the same name is replaced
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the files are unusable
      */
     Supplier<TlsFiles.Content> watch(String setting, TlsFiles files);
 
-    /** Returns the operator's view of this service. */
+    /** Returns the interface for administering TLS. */
     TlsAdmin admin();
 }

@@ -31,7 +31,10 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** Returns the only key of a text; the certificates supply its algorithm. */
+    /**
+     * Decodes the single private key in a PEM text. The key's algorithm is taken from the
+     * certificates.
+     */
     static PrivateKey fromPem(String pem, String password, List<X509Certificate> certificates) {
         Check.input(
                 !certificates.isEmpty(), "no certificate found: use the file that the CA issued");
@@ -53,7 +56,8 @@ final class PrivateKeys {
                         ? decrypt(block.bytes(), password)
                         : block.bytes();
         boolean isBare = block.label().startsWith("RSA ") || block.label().startsWith("EC ");
-        // An issuer may use another curve, so end-entity certificates come first.
+        // Try end-entity certificates first, because an issuer's key may use a different elliptic
+        // curve.
         return certificates.stream()
                 .sorted(Comparator.comparingInt(X509Certificate::getBasicConstraints))
                 .map(X509Certificate::getPublicKey)

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Presents whichever identity is current when a handshake starts. Thread-safe. */
+/**
+ * A key manager that presents the key and certificate chain that are current when a handshake
+ * starts. Thread-safe.
+ */
 final class RotatingKeys extends X509ExtendedKeyManager {
     private final Supplier<Optional<TlsIdentity>> current;
 

@@ -13,7 +13,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Validates a peer against the certificates that are trusted at that moment. Thread-safe. */
+/**
+ * A trust manager that validates each peer against the currently trusted certificates, which can
+ * change at run time. Thread-safe.
+ */
 final class RotatingTrust extends X509ExtendedTrustManager {
     private final Supplier<List<X509Certificate>> trusted;
 

@@ -15,7 +15,7 @@ public interface TlsAdmin {
 
     /**
      * Creates the cluster CA without enabling TLS, so that clients can trust it in advance. Does
-     * nothing if this node has a CA, or before an upgrade is finalized.
+     * nothing if this node already has a CA, or if an upgrade has not been finalized yet.
      */
     void createAuthority();
 

@@ -11,7 +11,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Creates contexts whose keys and trust can change without a restart. Thread-safe. */
+/**
+ * Creates SSL contexts whose keys and trusted certificates can change without a restart.
+ * Thread-safe.
+ */
 public final class TlsContexts {
     /** Bounds how long a session can be resumed without a certificate check. */
     private static final int SESSION_TIMEOUT_S = 600;
@@ -46,8 +49,9 @@ public final class TlsContexts {
     }
 
     /**
-     * Returns a trust manager that accepts a listed certificate under any host name, and validates
-     * any other against the listed ones as authorities.
+     * Returns a trust manager for the given certificates. If a peer presents one of them, it is
+     * accepted whatever its host name. Any other certificate is validated with the given ones as
+     * certificate authorities.
      */
     public static X509TrustManager trustManager(Supplier<List<X509Certificate>> trusted) {
         return new RotatingTrust(trusted);

@@ -4,7 +4,10 @@ import io.waystation.spi.WaystationException;
 
 import org.jspecify.annotations.Nullable;
 
-/** Creates operator errors. They have no cause, because a failed start prints the innermost one. */
+/**
+ * Creates TLS exceptions whose messages are meant for operators. They have no cause, because a node
+ * that fails to start prints only the message of the root cause.
+ */
 final class TlsErrors {
     private TlsErrors() {}
 

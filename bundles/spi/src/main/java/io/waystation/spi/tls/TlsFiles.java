@@ -24,12 +24,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The files of an identity. Formats are recognized by content. Reading blocks, and throws {@code
- * WaystationException} ({@code ERROR}) with one line that gives the cause and the remedy.
+ * The files that hold a private key and its certificates. Their formats are detected from their
+ * content. Reading blocks, and on failure throws {@code WaystationException} ({@code ERROR}) with
+ * one line that gives the cause and the remedy.
  *
  * @param certificate PEM, DER, PKCS #7, or a PKCS #12 or JKS key store
  * @param key a PEM file; null if the key is in the certificate file
- * @param passwordFile its first line is the password of the key or key store; null for none
+ * @param passwordFile a file whose first line is the password of the key or key store; null for
+ *     none
  */
 public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path passwordFile) {
     private static final int FILE_BYTES_MAX = 1 << 20;
@@ -45,7 +47,8 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     /** Reads the files; {@code setting} names them in errors. Does not check expiry. */
     public Content read(String setting) {
         try {
-            // The password file's setting is a sibling of the key store's.
+            // Describe the password file for error messages. The name of its setting is that of the
+            // key store's setting, with the last part replaced by "passwordFile".
             String passwordSource =
                     setting.contains(".")
                             ? passwordFile

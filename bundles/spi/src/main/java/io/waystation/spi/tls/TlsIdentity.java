@@ -30,7 +30,8 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
 
     /** Finds the key's certificate and its issuers among certificates in any order. */
     public static TlsIdentity of(PrivateKey key, List<X509Certificate> certificates) {
-        // A bundle may still contain the predecessor of a renewed certificate.
+        // Prefer the certificate that expires last, because the list may contain both a renewed
+        // certificate and its predecessor.
         List<X509Certificate> unused = new ArrayList<>(new LinkedHashSet<>(certificates));
         unused.sort(Comparator.comparing(X509Certificate::getNotAfter).reversed());
         Optional<X509Certificate> next =
@@ -90,7 +91,10 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         return chain.getFirst();
     }
 
-    /** Checks that the whole chain is valid at a time; {@code source} names it in the error. */
+    /**
+     * Checks that every certificate of the chain is valid at the given time. The error message
+     * refers to the chain as {@code source}.
+     */
     public void requireValid(String source, Instant now) {
         for (X509Certificate each : chain) {
             Instant from = each.getNotBefore().toInstant();

@@ -3,9 +3,9 @@ package io.waystation.spi.topology;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * This node's copy of the topology: a service on every node. It is available without the
- * controller, also after a restart, and follows a change within about a second. Thread-safe and
- * non-blocking.
+ * A service on every node that provides the node's local copy of the topology. The copy is
+ * available while the controller is unreachable, even after a restart, and reflects a change within
+ * about a second. Thread-safe and non-blocking.
  */
 @ProviderType
 public interface ClusterTopology {

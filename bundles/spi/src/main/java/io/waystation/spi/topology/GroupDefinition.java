@@ -22,9 +22,15 @@ public record GroupDefinition(
         boolean isDraining) {
     /** The origin of a definition. The constant names are part of the stored format. */
     public enum Origin {
-        /** From {@code broker.groups}. A node that lists the group uses its own settings. */
+        /**
+         * The group was defined in the {@code broker.groups} setting. A node that lists the group
+         * there uses its own settings for it.
+         */
         SETTINGS,
-        /** From {@code broker.groups}, but the controller has since assigned its port. */
+        /**
+         * The group was defined in the {@code broker.groups} setting, but the controller has since
+         * assigned its port.
+         */
         SETTINGS_MOVED,
         /** Created at run time. */
         CREATED

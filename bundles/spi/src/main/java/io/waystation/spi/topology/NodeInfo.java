@@ -20,12 +20,16 @@ public record NodeInfo(
         String version,
         Endpoints endpoints,
         Map<String, Integer> ports) {
-    /** The key of the port from which the ports of broker groups are counted. */
+    /**
+     * The key of the setting for the base port. A broker group's port is this port plus the group's
+     * port offset.
+     */
     public static final String BROKER_PORT = "broker.port";
 
     /**
-     * The shift for a port that collides with the transport port. It lies beyond the consecutive
-     * ports of all groups in {@code broker.groups}.
+     * The amount that is added to a group's port offset if its port would collide with the
+     * transport port. It is large enough to move the port past the consecutive ports of all groups
+     * in {@code broker.groups}.
      */
     private static final int COLLISION_SHIFT = 100;
 
@@ -54,8 +58,9 @@ public record NodeInfo(
     }
 
     /**
-     * Returns the port offset of the group at an index of {@code broker.groups}: the index, unless
-     * that is the transport's port.
+     * Returns the port offset of the group at the given index in the {@code broker.groups} setting.
+     * The offset is the index, plus {@code COLLISION_SHIFT} if the resulting port would be the
+     * transport port.
      */
     public int portOffsetAt(int index) {
         int port = brokerPort(index);

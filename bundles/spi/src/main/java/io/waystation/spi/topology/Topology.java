@@ -63,20 +63,27 @@ public record Topology(
         return definition == null ? deletedGroups.contains(group) : definition.isDraining();
     }
 
-    /** Returns the addresses of the name servers, given those in the node's settings. */
+    /**
+     * Returns the addresses of the name servers: either the registered ones or {@code seeds}, which
+     * come from the node's settings.
+     */
     public List<String> nameServers(List<String> seeds) {
         return addresses(NodeInfo.Endpoints::nameServer, seeds);
     }
 
-    /** Returns the addresses of the Hazelcast members, given those in the node's settings. */
+    /**
+     * Returns the addresses of the Hazelcast members: either the registered ones or {@code seeds},
+     * which come from the node's settings.
+     */
     public List<String> routeExchanges(List<String> seeds) {
         return addresses(NodeInfo.Endpoints::routeExchange, seeds);
     }
 
     /**
-     * Returns either the seed addresses or the registered ones. The lists are never merged, because
-     * they may spell one address differently. The seeds apply until more nodes have registered or
-     * one was removed.
+     * Returns either the seed addresses from the node's settings or the addresses that nodes have
+     * registered. The seeds are used until there are more registered addresses than seeds, or a
+     * node has been removed. The lists are never merged, because they may spell the same address
+     * differently.
      */
     private List<String> addresses(Function<NodeInfo.Endpoints, String> kind, List<String> seeds) {
         List<String> registered =

@@ -22,7 +22,8 @@ public interface ChannelListener {
      * when the channel opens.
      */
     default void connected(NodeId peer) {
-        // Only listeners that send the first message need this event.
+        // The default does nothing. Only a listener that sends the first message on a connection
+        // needs this event.
     }
 
     /**

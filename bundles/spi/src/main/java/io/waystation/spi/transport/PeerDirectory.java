@@ -16,8 +16,9 @@ public interface PeerDirectory {
     void forget(Set<NodeId> removed);
 
     /**
-     * Reports that a controller leader has responded to this node. That ends a rejoin, and
-     * reconciles the node's cluster id with the controller's. Idempotent.
+     * Reports that the controller leader has responded to this node. A node that was waiting to
+     * rejoin its cluster after losing its data stops waiting. The node's cluster id is also
+     * reconciled with the controller's. Idempotent.
      *
      * @param clusterId the id in the controller's topology; empty if it has none yet
      */

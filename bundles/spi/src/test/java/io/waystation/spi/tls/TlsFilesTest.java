@@ -22,7 +22,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Reads keys and certificates as OpenSSL writes them and as people copy them. */
+/**
+ * Tests reading keys and certificates in the formats that OpenSSL writes, including files saved on
+ * Windows and invalid input.
+ */
 class TlsFilesTest {
     @TempDir static Path directory;
 

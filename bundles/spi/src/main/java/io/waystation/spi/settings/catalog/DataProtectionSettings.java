@@ -9,7 +9,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** Scheduled backups and the scrub. */
+/** The settings for scheduled backups and for scrubbing, the periodic verification of checksums. */
 final class DataProtectionSettings {
     static final List<Setting> ALL =
             List.of(

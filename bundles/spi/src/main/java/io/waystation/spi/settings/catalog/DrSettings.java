@@ -15,7 +15,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** The link between two sites. */
+/** The settings for the disaster-recovery link between two sites. */
 final class DrSettings {
 
     static final List<Setting> ALL =

@@ -8,7 +8,7 @@ import io.waystation.spi.settings.ValueType.Port;
 
 import java.util.List;
 
-/** The listener of the console and the HTTP API. */
+/** The settings for the HTTP listener that serves the console and the API. */
 final class HttpSettings {
 
     static final List<Setting> ALL =

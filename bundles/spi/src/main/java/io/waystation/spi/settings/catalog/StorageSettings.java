@@ -11,7 +11,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** The journal and LMDB. */
+/** The settings for the journal and the LMDB store. */
 final class StorageSettings {
 
     static final List<Setting> ALL =

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The name of a replication strategy. Shipped names are case-insensitive; a plugin chooses its own
- * spelling.
+ * The value type for the name of a replication strategy. The names of built-in strategies are
+ * case-insensitive; a plugin's strategy name must be spelled as the plugin defines it.
  */
 public record StrategyName() implements ValueType {
 
