@@ -152,7 +152,7 @@ final class ClusterNode {
     }
 
     boolean isMaster() {
-        return running != null && running.incarnation.engine().isMaster();
+        return running != null && running.incarnation.engine().replica().isMaster();
     }
 
     void start(ClusterCheck check) {
@@ -166,7 +166,14 @@ final class ClusterNode {
                 new Incarnation(id, context.members(), environment, store, new NodeListener());
         running = new Running(environment, store, incarnation, mastership);
         context.network()
-                .plug(id, peer -> requireRunning().incarnation.engine().disconnected(peer));
+                .plug(
+                        id,
+                        peer ->
+                                requireRunning()
+                                        .incarnation
+                                        .engine()
+                                        .replication()
+                                        .disconnected(peer));
         attach(check);
     }
 
@@ -216,7 +223,7 @@ final class ClusterNode {
     }
 
     void receive(NodeId from, ByteBuffer message) {
-        requireRunning().incarnation.engine().receive(from, message);
+        requireRunning().incarnation.engine().replication().receive(from, message);
     }
 
     /** Kills the process without a shutdown. */

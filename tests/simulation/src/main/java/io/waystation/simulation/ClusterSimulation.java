@@ -331,6 +331,7 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
     private void rebuild(ClusterNode node, Incarnation incarnation) {
         incarnation
                 .engine()
+                .control()
                 .retire(
                         () ->
                                 loop.after(

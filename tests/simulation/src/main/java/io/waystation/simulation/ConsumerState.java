@@ -42,20 +42,21 @@ final class ConsumerState {
             Key key = new Key(group, queues[i]);
             requested.put(key, recordRequest(offsets, key, toOffsets[i]));
         }
-        engine.updateOffsets(
-                group,
-                queues,
-                toOffsets,
-                replies.expect(
-                        "update offsets of " + group,
-                        checkOffsets(engine, requested),
-                        refusal -> {}));
+        engine.offsets()
+                .updateOffsets(
+                        group,
+                        queues,
+                        toOffsets,
+                        replies.expect(
+                                "update offsets of " + group,
+                                checkOffsets(engine, requested),
+                                refusal -> {}));
     }
 
     /** Submits a one-way offset update, which has no response. */
     void noteOffset(GroupEngine engine, String group, long queue, long toOffset) {
         recordRequest(offsets, new Key(group, queue), toOffset);
-        engine.updateOffsetAsync(group, queue, toOffset);
+        engine.offsets().updateOffsetAsync(group, queue, toOffset);
     }
 
     void deleteGroup(GroupEngine engine, String group, boolean forgetsOffsets) {
@@ -65,11 +66,14 @@ final class ConsumerState {
                     .filter(key -> key.group().equals(group))
                     .forEach(key -> requested.put(key, recordRequest(offsets, key, -1L)));
         }
-        engine.deleteGroup(
-                group,
-                forgetsOffsets,
-                replies.expect(
-                        "delete group " + group, checkOffsets(engine, requested), refusal -> {}));
+        engine.topics()
+                .deleteGroup(
+                        group,
+                        forgetsOffsets,
+                        replies.expect(
+                                "delete group " + group,
+                                checkOffsets(engine, requested),
+                                refusal -> {}));
     }
 
     /** A topic may grow, which gives its consumer groups an offset in each added queue. */
@@ -110,35 +114,37 @@ final class ConsumerState {
         Map<Key, Integer> requested = recordOwnerRequest(group, client, queues);
         ReplyTracker.PendingReply reply =
                 replies.expect("lock for " + client, () -> {}, refusal -> {});
-        engine.lock(
-                group,
-                client,
-                queues,
-                new Reply<>() {
-                    @Override
-                    public void done(long[] held) {
-                        reply.committed();
-                        for (long queue : held) {
-                            Key key = new Key(group, queue);
-                            int since = Objects.requireNonNull(requested.get(key));
-                            checkRequested(owners, key, since, owner(engine, key));
-                        }
-                    }
+        engine.locks()
+                .lock(
+                        group,
+                        client,
+                        queues,
+                        new Reply<>() {
+                            @Override
+                            public void done(long[] held) {
+                                reply.committed();
+                                for (long queue : held) {
+                                    Key key = new Key(group, queue);
+                                    int since = Objects.requireNonNull(requested.get(key));
+                                    checkRequested(owners, key, since, owner(engine, key));
+                                }
+                            }
 
-                    @Override
-                    public void refused(Refusal refusal) {
-                        reply.refused(refusal);
-                    }
-                });
+                            @Override
+                            public void refused(Refusal refusal) {
+                                reply.refused(refusal);
+                            }
+                        });
     }
 
     void unlock(GroupEngine engine, String group, String client, long[] queues) {
         recordOwnerRequest(group, NO_OWNER, queues);
-        engine.unlock(
-                group,
-                client,
-                queues,
-                replies.expect("unlock for " + client, () -> {}, refusal -> {}));
+        engine.locks()
+                .unlock(
+                        group,
+                        client,
+                        queues,
+                        replies.expect("unlock for " + client, () -> {}, refusal -> {}));
     }
 
     private Map<Key, Integer> recordOwnerRequest(String group, String owner, long[] queues) {

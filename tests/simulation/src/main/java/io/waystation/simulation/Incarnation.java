@@ -158,11 +158,11 @@ final class Incarnation
     }
 
     void attach(ReplicationStrategy strategy, ReplicaPorts ports) {
-        engine.attach(strategy, ports);
+        engine.replication().attach(strategy, ports);
     }
 
     void detach() {
-        engine.detach();
+        engine.replication().detach();
     }
 
     /** Starts a graceful stop of the engine. {@link #isStopped} reports its completion. */

@@ -67,16 +67,17 @@ final class PendingMessageWorkload {
             String topic,
             long number,
             MessageDraft draft) {
-        engine.send(
-                new SendProbe(
-                                oracle,
-                                check,
-                                replies,
-                                topic,
-                                random.nextInt(4),
-                                List.of(draft),
-                                number)
-                        .markPending());
+        engine.sends()
+                .send(
+                        new SendProbe(
+                                        oracle,
+                                        check,
+                                        replies,
+                                        topic,
+                                        random.nextInt(4),
+                                        List.of(draft),
+                                        number)
+                                .markPending());
     }
 
     /** Recalls a random scheduled message by its key. Only even-numbered messages have a key. */

@@ -333,7 +333,9 @@ final class PopConsumers {
             // Expired messages are redelivered, but on a full disk the redelivery takes several
             // attempts.
             boolean isQuiet =
-                    received[0] == 0 && expirations == expired && incarnation.engine().isMaster();
+                    received[0] == 0
+                            && expirations == expired
+                            && incarnation.engine().replica().isMaster();
             quiet = isQuiet ? quiet + 1 : 0;
         }
         for (int group = 0; group < GROUPS; group++) {

@@ -156,7 +156,7 @@ public final class Simulation {
 
     private boolean isQuiescent() {
         return replies.isEmpty()
-                && incarnation.engine().isMaster()
+                && incarnation.engine().replica().isMaster()
                 && !oracle.pending().isOverdue(clock.wallMs() - LATE_MS_MAX)
                 && incarnation.store().appliedIndex() == oracle.log().lastIndex()
                 && incarnation.store().log().bounds().lastIndex() == oracle.log().lastIndex();

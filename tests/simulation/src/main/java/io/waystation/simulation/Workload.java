@@ -88,7 +88,7 @@ final class Workload {
             messages.add(draft(topic, ++lastNumber));
         }
         int queue = random.nextInt(3) == 0 ? SendCommand.ANY_QUEUE : random.nextInt(4);
-        engine.send(new SendProbe(oracle, check, replies, topic, queue, messages, first));
+        engine.sends().send(new SendProbe(oracle, check, replies, topic, queue, messages, first));
     }
 
     /** Allocates the next message number. */
@@ -137,7 +137,7 @@ final class Workload {
     private void changeTopic(GroupEngine engine) {
         String name = topic();
         if (random.nextInt(5) == 0) {
-            engine.deleteTopic(name, expectReply("delete topic " + name));
+            engine.topics().deleteTopic(name, expectReply("delete topic " + name));
             return;
         }
         int queues = 1 + random.nextInt(4);
@@ -145,15 +145,15 @@ final class Workload {
         TopicSettings settings =
                 new TopicSettings(name, 0, queues, queues, permissions, 0, random.nextBoolean());
         consumers.allowStartInAddedQueues();
-        engine.putTopic(settings, reply("put topic " + name));
+        engine.topics().putTopic(settings, reply("put topic " + name));
     }
 
     private void changeGroup(GroupEngine engine) {
         String name = group();
         switch (random.nextInt(4)) {
-            case 0 -> engine.putGroup(settings(name), expectReply("put group " + name));
+            case 0 -> engine.topics().putGroup(settings(name), expectReply("put group " + name));
             case 1 -> consumers.deleteGroup(engine, name, random.nextBoolean());
-            default -> engine.ensureGroup(name, expectReply("ensure group " + name));
+            default -> engine.topics().ensureGroup(name, expectReply("ensure group " + name));
         }
     }
 
@@ -175,7 +175,7 @@ final class Workload {
         List<CommittedMessage> messages = oracle.messages();
         if (!messages.isEmpty()) {
             CommittedMessage first = messages.get(random.nextInt(1 + messages.size() / 4));
-            engine.trim(first.position(), expectReply("trim to " + first.position()));
+            engine.retention().trim(first.position(), expectReply("trim to " + first.position()));
         }
     }
 

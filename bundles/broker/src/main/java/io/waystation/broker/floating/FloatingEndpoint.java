@@ -1,7 +1,8 @@
 package io.waystation.broker.floating;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.lifecycle.MasterClaim;
+import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.FloatingAddress;
@@ -22,7 +23,8 @@ import java.util.function.Consumer;
 public final class FloatingEndpoint implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final GroupEngine engine;
+    private final GroupAlarms alarms;
+    private final ReplicaView replica;
     private final NodeClock clock;
     private final String ownEndpoint;
     private final boolean listensOnAllAddresses;
@@ -39,17 +41,19 @@ public final class FloatingEndpoint implements AutoCloseable {
      * @param resetConnections resets the client connections to a local address; may block
      */
     public FloatingEndpoint(
-            GroupEngine engine,
+            GroupAlarms alarms,
+            ReplicaView replica,
             NodeClock clock,
             InetSocketAddress bind,
             String ownEndpoint,
             Consumer<InetAddress> resetConnections) {
-        this.engine = engine;
+        this.alarms = alarms;
+        this.replica = replica;
         this.clock = clock;
         this.ownEndpoint = ownEndpoint;
         this.endpoint = ownEndpoint;
         this.listensOnAllAddresses = bind.getAddress().isAnyLocalAddress();
-        this.holder = new AddressHolder(new LinuxAddresses(), engine.alarms(), resetConnections);
+        this.holder = new AddressHolder(new LinuxAddresses(), alarms, resetConnections);
     }
 
     /**
@@ -76,11 +80,11 @@ public final class FloatingEndpoint implements AutoCloseable {
     public String refresh() {
         FloatingAddress configured =
                 usable(
-                        FloatingAddress.of(engine.control().options())
-                                .filter(_ -> engine.isMaster())
+                        FloatingAddress.of(replica.options())
+                                .filter(_ -> replica.isMaster())
                                 .orElse(null));
         MasterClaim claim =
-                configured == null ? MasterClaim.NONE : engine.control().claim(clock.monotonicNs());
+                configured == null ? MasterClaim.NONE : replica.claim(clock.monotonicNs());
         FloatingAddress desired = claim == MasterClaim.NONE ? null : configured;
         if ((desired != null || requested != null) && isUpdating.compareAndSet(false, true)) {
             requested = desired;
@@ -98,9 +102,9 @@ public final class FloatingEndpoint implements AutoCloseable {
             return address;
         }
         if (address != null) {
-            engine.alarms().raise(AddressHolder.alarm(address, "bind.address is not 0.0.0.0"));
+            alarms.raise(AddressHolder.alarm(address, "bind.address is not 0.0.0.0"));
         } else if (isMisconfigured) {
-            engine.alarms().clear(AddressHolder.ALARM, "");
+            alarms.clear(AddressHolder.ALARM, "");
         }
         isMisconfigured = address != null;
         return null;

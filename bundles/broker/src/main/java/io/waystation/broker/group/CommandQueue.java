@@ -5,14 +5,11 @@ import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
-import io.waystation.broker.group.produce.SendCommand;
-import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.SerialExecutor;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -20,14 +17,11 @@ import java.util.function.Consumer;
  * may not write. Thread-safe, except for {@link #run}.
  */
 final class CommandQueue implements CommandDispatcher {
-    /** Limits the sends that are queued and not yet written. */
-    private static final long QUEUED_BYTES_MAX = 64L << 20;
 
     private final SerialExecutor executor;
     private final ReplicaLifecycle lifecycle;
     private final SiteGate site;
     private final BatchPipeline pipeline;
-    private final AtomicLong queuedBytes = new AtomicLong();
 
     CommandQueue(
             SerialExecutor executor,
@@ -40,38 +34,15 @@ final class CommandQueue implements CommandDispatcher {
         this.pipeline = pipeline;
     }
 
-    long queuedBytes() {
-        return queuedBytes.get();
-    }
-
-    void send(SendCommand command, SendWriter sends) {
-        long bytes = command.bytes();
-        if (queuedBytes.addAndGet(bytes) > QUEUED_BYTES_MAX) {
-            queuedBytes.addAndGet(-bytes);
-            command.refused(busy());
-            return;
-        }
-        boolean isQueued =
-                executor.execute(
-                        () -> {
-                            queuedBytes.addAndGet(-bytes);
-                            run(() -> sends.send(command), command::refused);
-                        });
-        if (!isQueued) {
-            queuedBytes.addAndGet(-bytes);
-            command.refused(busy());
+    @Override
+    public void post(Runnable body, Consumer<Refusal> refused) {
+        if (!executor.execute(() -> run(body, refused))) {
+            refused.accept(Refusal.overloaded());
         }
     }
 
     @Override
-    public void post(Runnable body, Consumer<Refusal> refused) {
-        if (!executor.execute(() -> run(body, refused))) {
-            refused.accept(busy());
-        }
-    }
-
-    /** Runs a command immediately. Must be called on the group's executor. */
-    void run(Runnable body, Consumer<Refusal> refused) {
+    public void run(Runnable body, Consumer<Refusal> refused) {
         lifecycle.poll();
         if (!lifecycle.acceptsCommands()) {
             refused.accept(lifecycle.notMaster());
@@ -95,9 +66,5 @@ final class CommandQueue implements CommandDispatcher {
             pipeline.abandon(refusal);
             throw e;
         }
-    }
-
-    private static Refusal busy() {
-        return new Refusal(Reason.BUSY, "the broker is overloaded: retry later");
     }
 }

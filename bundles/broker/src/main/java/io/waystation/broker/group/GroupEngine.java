@@ -5,27 +5,34 @@ import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.batch.BatchedOffsets;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
-import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.config.GroupSetup;
-import io.waystation.broker.group.format.ConsumerGroupSettings;
-import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.feature.GroupFeature;
+import io.waystation.broker.group.feature.GroupFeatures;
 import io.waystation.broker.group.health.DiskGuard;
 import io.waystation.broker.group.jms.JmsLog;
-import io.waystation.broker.group.lifecycle.AttachedReplica;
-import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.jms.JmsPorts;
+import io.waystation.broker.group.lifecycle.MasterQueries;
+import io.waystation.broker.group.lifecycle.ReplicaCallbacks;
 import io.waystation.broker.group.lifecycle.ReplicaControl;
 import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.lifecycle.StrategyBinding;
 import io.waystation.broker.group.lifecycle.StrategyEpochs;
+import io.waystation.broker.group.metadata.LockCommands;
 import io.waystation.broker.group.metadata.LockWriter;
+import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.metadata.OffsetWriter;
 import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.group.metadata.StateLimits;
+import io.waystation.broker.group.metadata.TopicCommands;
 import io.waystation.broker.group.metadata.TopicWriter;
+import io.waystation.broker.group.pending.PendingCommands;
 import io.waystation.broker.group.pending.PendingWriter;
+import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.group.pop.PopReader;
 import io.waystation.broker.group.pop.PopService;
 import io.waystation.broker.group.produce.MessageEncoder;
-import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.broker.group.retention.RetentionWriter;
@@ -45,19 +52,16 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.replication.Replica;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.store.GroupStore;
 
-import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
  * Runs one broker group on one node. The engine validates commands against the applied state and
  * the {@link Overlay}, writes their effects to the log through the replica, and applies committed
- * records. Only the group's executor changes state; the public methods post tasks to it and are
- * thread-safe.
+ * records. Only the group's executor changes state; the public methods are thread-safe. This class
+ * assembles the features; code that uses one takes that feature's interface, not the engine.
  *
  * <p>The engine owns neither the store nor the executor. Their creator closes them after {@link
  * #stop}.
@@ -77,7 +81,7 @@ public final class GroupEngine {
     private final ArrivalNotifier arrivals;
     private final TopicWriter topics;
     private final DiskGuard disk;
-    private final SendWriter sends;
+    private final SendQueue sendQueue;
     private final OffsetWriter offsets;
     private final LockWriter locks;
     private final PopService pops;
@@ -86,6 +90,9 @@ public final class GroupEngine {
     private final ReplicaLifecycle lifecycle;
     private final CommandQueue commands;
     private final ResetLog resets;
+    private final JmsLog jmsLog;
+    private final ReplicaView replica;
+    private final GroupFeature features;
     private final Consumer<Runnable> responseRunner;
 
     /**
@@ -153,8 +160,9 @@ public final class GroupEngine {
                         pipeline,
                         offsets,
                         limits,
-                        listeners.topics()::mayCreateTopic);
-        sends =
+                        listeners.topics()::mayCreateTopic,
+                        commands);
+        SendWriter sends =
                 new SendWriter(
                         overlay,
                         pipeline,
@@ -163,7 +171,10 @@ public final class GroupEngine {
                         environment,
                         setup.pending().transactions(),
                         disk);
-        locks = new LockWriter(state, overlay, pipeline, clock);
+        sendQueue = new SendQueue(executor, commands, sends);
+        jmsLog = new JmsLog(store, pipeline, disk, sends, commands);
+        replica = new ReplicaView(lifecycle, epochs, site, store, pipeline, sendQueue::queuedBytes);
+        locks = new LockWriter(state, overlay, pipeline, clock, commands);
         pops =
                 new PopService(
                         state,
@@ -183,7 +194,8 @@ public final class GroupEngine {
                                 state, pendingState, store, pipeline, disk, listeners.retention()),
                         setup,
                         lifecycle,
-                        environment);
+                        environment,
+                        commands);
         pending =
                 new PendingWriter(
                         new PendingWriter.Parts(
@@ -198,119 +210,27 @@ public final class GroupEngine {
                         executor,
                         clock,
                         commands);
-        PeriodicTasks.Parts periodic =
-                new PeriodicTasks.Parts(site, pops, disk, retention, pending);
-        new PeriodicTasks(executor, lifecycle, commands, periodic).start();
+
+        // Every hook runs in this order. Sends come first, so that held sends get the space that
+        // a commit frees in the pipeline. The disk is polled before retention and pending
+        // messages act on its usage. Retention starts the clock guard before transaction checks
+        // consult it.
+        features = new GroupFeatures(sends, locks, pops, disk, retention, pending);
+        new PeriodicTasks(executor, lifecycle, site, features).start();
     }
 
-    // --- replication strategy
+    // --- interfaces of the features
 
-    /**
-     * Starts replicating with the given strategy. A previously attached strategy is detached first.
-     */
-    public void attach(ReplicationStrategy strategy, ReplicaPorts ports) {
-        executor.execute(() -> lifecycle.attach(strategy, ports));
+    public SendQueue sends() {
+        return sendQueue;
     }
 
-    /**
-     * Detaches the strategy, for example because its bundle is stopping. Commands are refused until
-     * another strategy is attached; committed messages remain readable.
-     */
-    public void detach() {
-        executor.execute(lifecycle::detach);
+    public TopicCommands topics() {
+        return topics;
     }
 
-    /**
-     * Returns the name of the strategy that writes the log.
-     *
-     * @param initial the group's initial strategy from the node's settings, returned if the
-     *     strategy has never changed
-     */
-    public String strategy(String initial) {
-        return epochs.current().isFirst() ? initial : epochs.current().strategy();
-    }
-
-    /**
-     * Delivers a message from this group's replica on another node. The caller must pass a copy of
-     * the message, because it is processed asynchronously.
-     */
-    public void receive(NodeId from, ByteBuffer message) {
-        executor.execute(() -> lifecycle.receive(from, message));
-    }
-
-    /** Reports that the connection to this group's replica on another node has closed. */
-    public void disconnected(NodeId peer) {
-        executor.execute(() -> lifecycle.disconnected(peer));
-    }
-
-    // --- commands
-
-    /** Stores messages. */
-    public void send(SendCommand command) {
-        commands.send(command, sends);
-    }
-
-    /**
-     * Commits a consumer group's offsets in the given queues.
-     *
-     * @param queues queue identifiers, as returned by {@link TopicSettings#queue}
-     * @param toOffsets the offset of the next message to consume in each queue; not negative
-     */
-    public void updateOffsets(
-            String group, long[] queues, long[] toOffsets, Completion completion) {
-        commands.post(
-                () -> offsets.update(group, queues, toOffsets, completion), completion::refused);
-    }
-
-    /**
-     * Commits a consumer offset asynchronously. The offset is written in a batch a few milliseconds
-     * later, and can be lost if the process or the mastership ends first.
-     */
-    public void updateOffsetAsync(String group, long queue, long toOffset) {
-        offsets.updateAsync(group, queue, toOffset);
-    }
-
-    /** Creates or updates a topic. The topic number in the settings is ignored. */
-    public void putTopic(TopicSettings settings, Reply<TopicSettings> reply) {
-        commands.post(() -> topics.put(settings, reply), reply::refused);
-    }
-
-    /** Deletes a topic if it exists. Its messages can no longer be read. */
-    public void deleteTopic(String name, Completion completion) {
-        commands.post(() -> topics.delete(name, completion), completion::refused);
-    }
-
-    /** Creates or updates a consumer group, and creates its retry topic if that is missing. */
-    public void putGroup(ConsumerGroupSettings settings, Completion completion) {
-        commands.post(() -> topics.put(settings, completion), completion::refused);
-    }
-
-    /** Creates a consumer group and its retry topic unless they exist. */
-    public void ensureGroup(String name, Completion completion) {
-        commands.post(() -> topics.ensureGroup(name, completion), completion::refused);
-    }
-
-    /** Deletes a consumer group if it exists. */
-    public void deleteGroup(String name, boolean deletesOffsets, Completion completion) {
-        commands.post(
-                () -> topics.deleteGroup(name, deletesOffsets, completion), completion::refused);
-    }
-
-    /**
-     * Acquires or renews queue locks for a client of a consumer group. Replies with the requested
-     * queues that the client now holds.
-     */
-    public void lock(String group, String client, long[] queues, Reply<long[]> reply) {
-        commands.post(() -> locks.lock(group, client, queues, reply), reply::refused);
-    }
-
-    public void unlock(String group, String client, long[] queues, Completion completion) {
-        commands.post(() -> locks.unlock(group, client, queues, completion), completion::refused);
-    }
-
-    /** Returns the JMS service's access to the log. */
-    public JmsLog jmsLog() {
-        return new JmsLog(store, pipeline, disk, sends, commands);
+    public OffsetCommands offsets() {
+        return offsets;
     }
 
     /** Returns the offset resets that survive a failover. */
@@ -318,35 +238,20 @@ public final class GroupEngine {
         return resets;
     }
 
-    /** Returns the commands for POP consumption. */
-    public PopService pops() {
+    public LockCommands locks() {
+        return locks;
+    }
+
+    public PopCommands pops() {
         return pops;
     }
 
-    /**
-     * Deletes the log before the given position, as far as trim holds and pending messages allow.
-     */
-    public void trim(long position, Completion completion) {
-        commands.post(() -> retention.trim(position, completion), completion::refused);
-    }
-
-    /** Runs the retention check now instead of at its next periodic run. */
-    public void trimExpired(Completion completion) {
-        commands.post(
-                () -> {
-                    retention.check();
-                    pipeline.completeAfterCommit(completion);
-                },
-                completion::refused);
-    }
-
     /** Returns the commands for scheduled and half messages. */
-    public PendingWriter pending() {
+    public PendingCommands pending() {
         return pending;
     }
 
-    /** Returns the retention commands for operators. */
-    public RetentionControl retentionControl() {
+    public RetentionControl retention() {
         return new RetentionControl(retention, commands);
     }
 
@@ -355,9 +260,25 @@ public final class GroupEngine {
         return retention.holds();
     }
 
-    /** Returns the interface for querying and restricting this replica's role in replication. */
+    public JmsPorts jms() {
+        return new JmsPorts(
+                jmsLog, setup, view, replica, alarms(), trimHolds(), retention()::isClockSuspect);
+    }
+
+    public StrategyBinding replication() {
+        return new StrategyBinding(lifecycle, executor);
+    }
+
+    public ReplicaView replica() {
+        return replica;
+    }
+
+    public MasterQueries master() {
+        return new MasterQueries(lifecycle, commands, overlay);
+    }
+
     public ReplicaControl control() {
-        return new ReplicaControl(lifecycle, executor, commands, overlay);
+        return new ReplicaControl(lifecycle, executor);
     }
 
     /** Returns the gate that decides whether this site may write. */
@@ -365,56 +286,17 @@ public final class GroupEngine {
         return site;
     }
 
-    /** Returns the alarms of this replica. */
     public GroupAlarms alarms() {
         return lifecycle.alarms();
     }
 
-    // --- reading
-
-    /** Returns the read-only view of the committed state. The view is thread-safe. */
+    /** Returns the read-only view of the committed state. */
     public GroupView view() {
         return view;
     }
 
-    /** Returns whether this node is master, at the site that may write. */
-    public boolean isMaster() {
-        return lifecycle.isMaster() && !site.isStandby();
-    }
-
-    /** Returns whether writes wait for a hand-over, so that the successor gets the whole log. */
-    public boolean isHandingOver() {
-        AttachedReplica attached = lifecycle.attached();
-        return attached != null && attached.decisions().isHandingOver();
-    }
-
-    public GroupStatus status() {
-        return new GroupStatus(
-                lifecycle.role(),
-                lifecycle.term(),
-                lifecycle.master(),
-                lifecycle.inSync(),
-                store.status().appliedPosition(),
-                store.log().bounds().endPosition(),
-                pipeline.uncommittedBatches(),
-                commands.queuedBytes());
-    }
-
-    /**
-     * Replies with the log position up to which each follower has confirmed replication. Refused
-     * unless this node is master.
-     */
-    public void followers(Reply<Map<NodeId, Long>> reply) {
-        commands.post(() -> reply.done(lifecycle.followers()), reply::refused);
-    }
-
     public GroupSetup setup() {
         return setup;
-    }
-
-    /** Returns the effective retention policy. */
-    public GroupSetup.Retention retention() {
-        return lifecycle.retention();
     }
 
     // --- shutdown
@@ -429,27 +311,6 @@ public final class GroupEngine {
         }
     }
 
-    /**
-     * Detaches the strategy permanently so that the replica's data can be replaced, provided that
-     * the replica still {@linkplain RoleListener#onRebuild needs a rebuild}. The unapplied log tail
-     * is quarantined first. Exactly one of the callbacks runs, on the executor. The caller must
-     * still call {@link #stop}.
-     *
-     * @param refused receives the reason why the data must be kept
-     */
-    public void retire(Runnable whenRetired, Consumer<String> refused) {
-        executor.execute(
-                () -> {
-                    lifecycle.poll();
-                    String reason = lifecycle.retire();
-                    if (reason == null) {
-                        whenRetired.run();
-                    } else {
-                        refused.accept(reason);
-                    }
-                });
-    }
-
     // --- on the executor
 
     private void applyCommitted(long index) {
@@ -460,9 +321,7 @@ public final class GroupEngine {
                     applied(record);
                 }
             }
-            sends.writeHeld();
-            pops.scheduleExpiry();
-            pending.wakeIfNewEarliest();
+            features.applied();
         } catch (RuntimeException e) {
             lifecycle.fail(ReplicaLifecycle.asFailure(e, "a committed frame cannot be applied"));
         }
@@ -481,11 +340,15 @@ public final class GroupEngine {
 
     private void arrived(long queue) {
         listeners.commits().onArrival(queue);
-        pops.arrived(queue);
+        features.arrived(queue);
     }
 
     private void fail(WaystationException cause) {
         lifecycle.fail(cause);
+    }
+
+    private boolean isHandingOver() {
+        return replica.isHandingOver();
     }
 
     private boolean isDiskFull() {
@@ -497,14 +360,11 @@ public final class GroupEngine {
      * Starts, stops and drives the engine's components as the replica's role changes. Runs on the
      * group's executor.
      */
-    private final class LifecycleCallbacks implements ReplicaLifecycle.Callbacks {
+    private final class LifecycleCallbacks implements ReplicaCallbacks {
         @Override
         public void startMastership(Replica master, Term term) {
             pipeline.start(master, term, store.log().bounds().endPosition(), state.lastTimeMs());
-            locks.start();
-            pops.start();
-            retention.start();
-            pending.start();
+            features.start();
             listeners.role().onMaster(term);
         }
 
@@ -522,9 +382,7 @@ public final class GroupEngine {
         public void endMastership(Refusal refusal) {
             overlay.clear();
             pipeline.stop(refusal);
-            sends.refuseHeld(refusal);
-            pops.stop(refusal);
-            pending.stop();
+            features.stop(refusal);
             alarms().ofMaster().clearAll();
             listeners.role().onNotMaster();
         }
@@ -547,7 +405,7 @@ public final class GroupEngine {
         @Override
         public void failInFlight(Refusal refusal) {
             pipeline.failInFlight(refusal);
-            sends.refuseHeld(refusal);
+            features.refuseWaiting(refusal);
         }
 
         @Override
@@ -562,7 +420,7 @@ public final class GroupEngine {
 
         @Override
         public void endEpoch(ReplicationStrategy next, Completion completion) {
-            sends.refuseHeld(lifecycle.notMaster());
+            features.refuseWaiting(lifecycle.notMaster());
             epochs.writeBarrier(pipeline, next);
             pipeline.complete(completion);
             pipeline.seal();

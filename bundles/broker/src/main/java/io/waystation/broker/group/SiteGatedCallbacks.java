@@ -2,7 +2,7 @@ package io.waystation.broker.group;
 
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
-import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
+import io.waystation.broker.group.lifecycle.ReplicaCallbacks;
 import io.waystation.broker.group.lifecycle.RoleListener;
 import io.waystation.broker.group.site.LocalWriters;
 import io.waystation.broker.group.site.SiteGate;
@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Routes changes of mastership through the {@link SiteGate}. Confined to the group's executor. */
-final class SiteGatedCallbacks implements ReplicaLifecycle.Callbacks {
-    private final ReplicaLifecycle.Callbacks engine;
+final class SiteGatedCallbacks implements ReplicaCallbacks {
+    private final ReplicaCallbacks engine;
     private final SiteGate gate;
 
     /** The engine's dependencies that the gate needs in addition to the lifecycle callbacks. */
@@ -32,7 +32,7 @@ final class SiteGatedCallbacks implements ReplicaLifecycle.Callbacks {
             Consumer<WaystationException> failure) {}
 
     SiteGatedCallbacks(
-            ReplicaLifecycle.Callbacks engine,
+            ReplicaCallbacks engine,
             Parts parts,
             SiteState state,
             NodeEnvironment environment,
@@ -109,7 +109,7 @@ final class SiteGatedCallbacks implements ReplicaLifecycle.Callbacks {
         engine.failed(cause);
     }
 
-    private record Writers(ReplicaLifecycle.Callbacks engine, Parts parts) implements LocalWriters {
+    private record Writers(ReplicaCallbacks engine, Parts parts) implements LocalWriters {
         @Override
         public void start(Replica replica, Term term) {
             engine.startMastership(replica, term);

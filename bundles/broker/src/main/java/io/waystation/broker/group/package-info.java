@@ -1,34 +1,64 @@
 /**
  * The deterministic core of the broker. A node runs one {@link
- * io.waystation.broker.group.GroupEngine} per broker group. The engine validates commands, writes
- * their effects to the group's log through a replication strategy, and applies committed records.
- * It reaches threads, clocks, randomness and storage only through {@link
- * io.waystation.spi.env.NodeEnvironment} and {@link io.waystation.spi.store.GroupStore}, and opens
- * no sockets, so a simulator can run a whole group in one thread.
+ * io.waystation.broker.group.GroupEngine} per broker group. Every state change is an entry in the
+ * group's replicated log. The engine gets threads, clocks and randomness from {@link
+ * io.waystation.spi.env.NodeEnvironment} and storage from {@link
+ * io.waystation.spi.store.GroupStore}, so a simulator can run a whole group in one thread.
  *
- * <pre>{@code
- * SerialExecutor executor = environment.executor("group-a", 65536);
- * GroupStore store = provider.open(name, directory);
- * GroupEngine engine = new GroupEngine(setup, store, environment, executor, events);
- * engine.attach(strategy, ports);               // events.onMaster follows
+ * <h2>Protocol</h2>
  *
- * engine.send(new SendCommand("T", 0, 4, List.of(new MessageDraft(body, properties))) {
- *     public void committed() { ... messages().get(0).queueOffset() ... }
- *     public void refused(Refusal refusal) { ... }
- * });
- * engine.updateOffsets(group, new long[] {topic.queue(0)}, new long[] {5}, completion);
- * engine.view().queue(engine.view().topic("T"), 0).read(...);   // committed messages only
+ * <ol>
+ *   <li><b>Command.</b> A caller posts a command through a feature's interface, such as {@code
+ *       TopicCommands}. It is refused unless this replica is master at the site that may write.
+ *   <li><b>Decision.</b> The feature validates it against the {@code Overlay}, which is the applied
+ *       state plus the master's unapplied writes, and assigns offsets, positions and times.
+ *   <li><b>Batch.</b> The feature adds entries to the open batch. {@code BatchPipeline} proposes
+ *       the batch to the replication strategy as one record.
+ *   <li><b>Commit.</b> The strategy replicates the record and reports when it is committed.
+ *   <li><b>Apply.</b> On every replica, {@code Applier} applies it to the state and the store.
+ *   <li><b>Response.</b> The master completes the record's commands, then wakes long polls. A send
+ *       under {@code async} and an unordered POP can complete before the commit.
+ * </ol>
  *
- * engine.stop(() -> ...);                       // then close the executor and the store
- * }</pre>
+ * <h2>Invariants</h2>
  *
- * <p>Completions, replies and events are called on the group's executor, except that an immediate
- * refusal is reported on the caller's thread. They must not block.
+ * <ul>
+ *   <li>The state is a function of the committed log. Only the master's decisions use the clock.
+ *   <li>Readers see only applied records, so truncating an uncommitted tail needs no rollback.
+ *   <li>A record is atomic. Entries that must take effect together are written to one batch.
+ *   <li>Each command completes exactly once. When mastership ends, the overlay is discarded, the
+ *       open batch is refused, and proposed batches are reported as {@code IN_DOUBT}.
+ *   <li>A replica stops at a committed entry whose kind or version it does not know.
+ * </ul>
  *
- * <p>Every state change is an entry in a batch record; {@link
- * io.waystation.broker.group.format.EntryCodec} and {@link io.waystation.spi.log.MessageEntry}
- * describe the layouts. The state is a function of the committed records only, and is kept in the
- * store's state table under the keys in {@link io.waystation.broker.group.format.StateKeys}.
+ * <h2>Threads</h2>
+ *
+ * <p>Only the group's serial executor changes state. The command interfaces, {@code GroupView} and
+ * {@code ReplicaView} may be used on any thread. Listeners and completions run on the executor and
+ * must not block; an immediate refusal is reported on the caller's thread.
+ *
+ * <h2>Subpackages</h2>
+ *
+ * <ul>
+ *   <li>{@code format}: the encodings of log entries and state keys.
+ *   <li>{@code command}, {@code feature}, {@code config}: the contracts that features share.
+ *   <li>{@code state}, {@code batch}: the applied state with its overlay, and the batch pipeline.
+ *   <li>{@code lifecycle}, {@code site}: the replica's role and strategy, and the site's role.
+ *   <li>{@code metadata}, {@code produce}, {@code pop}, {@code pending}, {@code retention}, {@code
+ *       jms}: the features. {@code pending} holds scheduled and half messages.
+ *   <li>{@code alarm}, {@code health}, {@code lineage}: alarms, the disk, and the log's history.
+ * </ul>
+ *
+ * <h2>Adding a feature</h2>
+ *
+ * <p>Implement {@link io.waystation.broker.group.feature.GroupFeature} for start, stop, apply and
+ * periodic work, and add the instance to the list in the engine's constructor. Give callers a small
+ * command interface, and the host a listener in {@link io.waystation.broker.group.GroupListeners}.
+ * A new entry kind also needs an encoding in {@code format} and a case in {@code GroupState},
+ * because the log is also replayed without features.
+ *
+ * <p>The JMS service is not in the list. The host starts and stops it from its {@code
+ * RoleListener}, in order with the client sessions and the routes.
  */
 @NullMarked
 package io.waystation.broker.group;

@@ -1,7 +1,7 @@
 package io.waystation.broker.jms;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueueSweeper;
@@ -56,7 +56,7 @@ final class JmsMaster {
     private boolean isMaintenanceUncommitted;
 
     JmsMaster(
-            GroupEngine engine,
+            JmsPorts ports,
             NodeEnvironment environment,
             Rows rows,
             Predicate<String> isInOtherGroup,
@@ -67,22 +67,22 @@ final class JmsMaster {
         checkFormat(rows);
         payloads =
                 new Payloads(
-                        engine.jmsLog(),
+                        ports.log(),
                         rows,
-                        position -> engine.alarms().ofMaster().raise(damaged(position)));
-        GroupSetup setup = engine.setup();
+                        position -> ports.alarms().ofMaster().raise(damaged(position)));
+        GroupSetup setup = ports.setup();
         QueueStore store =
                 QueueStore.load(
                         rows,
                         payloads,
                         clock,
-                        engine.retentionControl()::isClockSuspect,
+                        ports.isClockSuspect(),
                         setup.topics().createsTopics());
         String cluster =
                 environment.features().clusterId().map(Object::toString).orElse(setup.cluster());
         clients = new ClientRequests(store, cluster + "/" + setup.group(), wakeUp);
         sweeper = new QueueSweeper(rows, payloads, store.catalog(), store.queues());
-        bridges = new Bridges(store, engine, clients::publishImported, isInOtherGroup);
+        bridges = new Bridges(store, ports, clients::publishImported, isInOtherGroup);
         admin = new AdminRequests(store, clients.branches(), bridges, clients.republisher(store));
         checkTimeouts();
     }

@@ -1,9 +1,9 @@
 package io.waystation.broker.jms;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.jms.JmsLog;
+import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.jms.queue.WorkBudget;
 import io.waystation.broker.jms.session.JmsRequest;
 import io.waystation.broker.jms.store.Rows;
@@ -39,7 +39,7 @@ public final class JmsService {
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RELOAD_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final GroupEngine engine;
+    private final JmsPorts ports;
     private final JmsLog log;
     private final NodeEnvironment environment;
     private final SerialExecutor executor;
@@ -67,16 +67,16 @@ public final class JmsService {
      * @param isInOtherGroup tests whether a RocketMQ topic exists in another broker group
      */
     public JmsService(
-            GroupEngine engine,
+            JmsPorts ports,
             NodeEnvironment environment,
             SerialExecutor executor,
             Predicate<String> isInOtherGroup) {
         this.isInOtherGroup = isInOtherGroup;
-        this.engine = engine;
-        this.log = engine.jmsLog();
+        this.ports = ports;
+        this.log = ports.log();
         this.environment = environment;
         this.executor = executor;
-        engine.trimHolds()
+        ports.trimHolds()
                 .put("unconsumed JMS messages", (wanted, isDiskPressure) -> firstNeeded(wanted));
     }
 
@@ -219,7 +219,7 @@ public final class JmsService {
         hasState = true;
         Rows rows = new Rows(log, environment.clock().wallMs(), refusal -> unload(refusal.text()));
         JmsMaster loaded =
-                new JmsMaster(engine, environment, rows, isInOtherGroup, this::requestTurn);
+                new JmsMaster(ports, environment, rows, isInOtherGroup, this::requestTurn);
         if (rows.isOpen()) {
             master = loaded;
             loaded.finishTurn();
@@ -236,7 +236,7 @@ public final class JmsService {
                     && failure.category() == WaystationException.Category.RETRY) {
                 return;
             }
-            LOG.error("Group {}: JMS failed and will be reloaded", engine.setup().group(), e);
+            LOG.error("Group {}: JMS failed and will be reloaded", ports.setup().group(), e);
             throw e;
         }
     }
@@ -273,7 +273,7 @@ public final class JmsService {
     }
 
     private void tick() {
-        isTicking = engine.isMaster();
+        isTicking = ports.replica().isMaster();
         if (isTicking) {
             if (master != null) {
                 master.requestMaintenance();

@@ -3,6 +3,7 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.TopicCommands;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.route.TopicRoute;
@@ -28,6 +29,7 @@ final class AutomaticTopics {
     private static final int TOPICS_PER_POLL_MAX = 1_000;
 
     private final BrokerContext context;
+    private final TopicCommands topicCommands;
     private final SerialExecutor executor;
 
     /**
@@ -39,8 +41,9 @@ final class AutomaticTopics {
     /** The last snapshot of the auto-created topics in which none was missing from this group. */
     private Map<String, TopicRoute> lastSynced = Map.of();
 
-    AutomaticTopics(BrokerContext context, SerialExecutor executor) {
+    AutomaticTopics(BrokerContext context, TopicCommands topicCommands, SerialExecutor executor) {
         this.context = context;
+        this.topicCommands = topicCommands;
         this.executor = executor;
     }
 
@@ -49,7 +52,7 @@ final class AutomaticTopics {
         executor.schedule(TICK_NS, this::poll);
         Map<String, TopicRoute> desired = context.routes().automaticTopics();
         boolean isEnabled =
-                context.options().topics().createsTopics() && context.engine().isMaster();
+                context.options().topics().createsTopics() && context.replica().isMaster();
         if (!isEnabled) {
             lastSynced = Map.of();
         } else if (desired != lastSynced) {
@@ -65,8 +68,7 @@ final class AutomaticTopics {
                         .filter(topic -> !deleted.contains(topic.topic()))
                         .limit(TOPICS_PER_POLL_MAX)
                         .toList();
-        missing.forEach(
-                topic -> context.engine().putTopic(settings(topic), new CreationReply(topic)));
+        missing.forEach(topic -> topicCommands.putTopic(settings(topic), new CreationReply(topic)));
         if (missing.isEmpty()) {
             lastSynced = desired;
         }

@@ -16,7 +16,6 @@ import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.limits.SetAside;
-import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.ReaderPool;
 import io.waystation.broker.remoting.jms.JmsHome;
@@ -48,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -103,17 +103,17 @@ public final class Broker implements AutoCloseable {
     public Broker(BrokerOptions options, NodeServices node) {
         this.options = options;
         String name = "group-" + options.group();
+        Path directory = options.directory();
         NodeEnvironment environment = node.environment();
         clock = environment.clock();
         port = BrokerPort.open(options, node.threads().io(), this::handle, node.tls());
         GroupStore opened = null;
         List<SerialExecutor> started = List.of();
         try {
-            StoreCopies.installPending(node.stores(), options.group(), options.directory());
-            boolean isRestored =
-                    RestoredStore.complete(node.stores(), options.group(), options.directory());
-            RecoveredStore.complete(node.stores(), options.group(), options.directory());
-            opened = node.stores().open(options.group(), options.directory());
+            StoreCopies.installPending(node.stores(), options.group(), directory);
+            boolean isRestored = RestoredStore.complete(node.stores(), options.group(), directory);
+            RecoveredStore.complete(node.stores(), options.group(), directory);
+            opened = node.stores().open(options.group(), directory);
             HostAddress storeHost = port.storeHost();
             store = opened;
             executor = environment.executor(name, EXECUTOR_TASKS_MAX);
@@ -121,17 +121,18 @@ public final class Broker implements AutoCloseable {
             started = List.of(executor, timers);
             readers = new ReaderPool(node.threads().readers());
 
-            engine = new GroupEngine(setup(storeHost), store, environment, executor, listeners());
+            GroupSetup setup = options.groupSetup(storeHost, () -> ReplicaDisks.usageOf(directory));
+            engine = new GroupEngine(setup, store, environment, executor, listeners());
             engine.site().fence().configure(node.site().of(options.group()));
             routes = new RoutePublisher(node.routes(), options, port, engine, clock);
             services = new ClientServices(options, node, engine, storeHost, readers, timers);
             if (isRestored) {
                 services.sessions().redelivery().restoredAt(store.log().bounds().endPosition());
             }
-            automaticTopics = new AutomaticTopics(services.context(), executor);
+            automaticTopics = new AutomaticTopics(services.context(), engine.topics(), executor);
             jms =
                     new JmsService(
-                            engine,
+                            engine.jms(),
                             environment,
                             executor,
                             JmsHome.isInOtherGroup(options.group(), node.routes()));
@@ -148,14 +149,15 @@ public final class Broker implements AutoCloseable {
                     options.replicas().isStandalone()
                             ? null
                             : new ReplicaResources(options, node, engine, store);
-            handOver = new MastershipHandOver(engine, clock, home);
+            handOver = new MastershipHandOver(engine.replica(), engine.setup(), clock, home);
             damageAlarm = new DamageAlarm(options.node(), store, engine.alarms(), home == null);
             damageAlarm.update();
             strategies =
                     new GroupStrategies(
                             options.group(),
                             options.strategy(),
-                            engine,
+                            engine.replica(),
+                            engine.replication(),
                             executor,
                             home == null ? strategy -> ReplicaPorts.ALONE : home::ports,
                             () ->
@@ -215,7 +217,7 @@ public final class Broker implements AutoCloseable {
         strategies.remove(strategy);
         if (isUsed) {
             handOver.finish();
-            engine.detach();
+            engine.replication().detach();
         }
     }
 
@@ -233,8 +235,19 @@ public final class Broker implements AutoCloseable {
         handOver.begin();
     }
 
+    GroupEngine engine() {
+        return engine;
+    }
+
     OpenReplica replica() {
-        return new OpenReplica(engine, store, endpoint());
+        return new OpenReplica(
+                engine.site(),
+                engine.replica(),
+                engine.view(),
+                engine.trimHolds(),
+                engine.alarms(),
+                store,
+                endpoint());
     }
 
     /** Returns whether the store may be reopened; see {@link GroupStore#isSafeToReopen}. */
@@ -248,12 +261,12 @@ public final class Broker implements AutoCloseable {
     }
 
     public GroupStatus status() {
-        return engine.status();
+        return engine.replica().status();
     }
 
     /** Returns access to backups and scrubbing. */
     public ReplicaMaintenance maintenance() {
-        return new ReplicaMaintenance(options, engine, store, clock, home);
+        return new ReplicaMaintenance(options, engine.site(), engine.replica(), store, clock, home);
     }
 
     /**
@@ -320,20 +333,6 @@ public final class Broker implements AutoCloseable {
                 new RetentionLogger(options.group()));
     }
 
-    private GroupSetup setup(HostAddress storeHost) {
-        return new GroupSetup(
-                options.group(),
-                options.node(),
-                options.members(),
-                options.replicas().forcesToDevice(),
-                options.cluster(),
-                BrokerContext.hostBytes(storeHost),
-                options.topics(),
-                options.retention(),
-                options.pending(),
-                () -> ReplicaDisks.usageOf(options.directory()));
-    }
-
     private void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
         RequestHandler ready = requests;
         if (ready == null || isStopping) {
@@ -374,7 +373,7 @@ public final class Broker implements AutoCloseable {
     private final class RoleEvents implements RoleListener {
         @Override
         public void onMaster(Term term) {
-            services.sessions().resets().inherit(engine, clock);
+            services.sessions().resets().inherit(engine.resets(), engine.view(), clock);
             services.sessions().redelivery().clear();
             LOG.info("Master of group {} in term {}", options.group(), term);
             if (home != null) {
@@ -391,7 +390,7 @@ public final class Broker implements AutoCloseable {
         public void onSiteChange() {
             routes.siteChanged();
             if (engine.site().isStandby()) {
-                jmsHome.start(engine.status().term());
+                jmsHome.start(engine.replica().status().term());
                 ready();
             }
         }

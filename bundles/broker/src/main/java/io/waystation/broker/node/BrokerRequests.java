@@ -1,5 +1,6 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.admin.BacklogProcessor;
@@ -59,6 +60,7 @@ final class BrokerRequests implements RequestHandler {
     private final JmsProcessor jms;
 
     BrokerRequests(
+            GroupEngine engine,
             BrokerContext context,
             Sessions sessions,
             SendProcessor sends,
@@ -71,24 +73,25 @@ final class BrokerRequests implements RequestHandler {
         this.group = context.group();
         this.sends = sends;
         this.transactions = transactions;
-        this.recalls = new RecallProcessor(context);
+        this.recalls = new RecallProcessor(context, engine.pending());
         this.pulls = pulls;
         this.replication = replication;
-        this.offsets = new OffsetProcessor(context, sessions);
+        this.offsets = new OffsetProcessor(context, engine.offsets(), sessions);
         this.sessions = new SessionProcessor(sessions);
-        this.locks = new LockProcessor(context, sessions);
-        this.sendBacks = new SendBackProcessor(context);
+        this.locks = new LockProcessor(context, engine.locks(), sessions);
+        this.sendBacks = new SendBackProcessor(context, engine.sends());
         this.messages = new MessageProcessor(context);
-        this.settings = new SettingsProcessor(context);
+        this.settings = new SettingsProcessor(context, engine.topics());
         this.backlogs = new BacklogProcessor(context, sessions);
         this.statistics = new StatisticsProcessor(context, sessions, backlogs);
-        this.offsetResets = new OffsetResetProcessor(context, sessions);
+        this.offsetResets =
+                new OffsetResetProcessor(context, engine.resets(), engine.offsets(), sessions);
         this.members = new MemberProcessor(context, sessions);
         this.replies = new ReplyProcessor(context, sessions);
-        this.runtime = new RuntimeProcessor(context);
-        this.retention = new RetentionProcessor(context.engine().retentionControl());
+        this.runtime = new RuntimeProcessor(context, engine.alarms(), engine.retention());
+        this.retention = new RetentionProcessor(engine.retention());
         this.pops = pops;
-        this.assignments = new AssignmentProcessor(context, sessions);
+        this.assignments = new AssignmentProcessor(context, engine.pops(), sessions);
     }
 
     @Override

@@ -31,6 +31,7 @@ import io.waystation.wire.net.RequestHandler;
  */
 final class ClientServices implements AutoCloseable {
     private final NodeServices node;
+    private final GroupEngine engine;
     private final BrokerContext context;
     private final Sessions sessions;
     private final SendDeduplicator deduplicator;
@@ -50,16 +51,23 @@ final class ClientServices implements AutoCloseable {
             ReaderPool readers,
             SerialExecutor timers) {
         this.node = node;
+        this.engine = engine;
         NodeClock clock = node.environment().clock();
         ZoneRule zones =
-                new ZoneRule(options.zone(), node.clientZones(), node.routes(), engine::isMaster);
-        sessions = new Sessions(engine, clock, zones);
+                new ZoneRule(
+                        options.zone(),
+                        node.clientZones(),
+                        node.routes(),
+                        engine.replica()::isMaster);
+        sessions = new Sessions(engine.view(), engine.replica(), engine.topics(), clock, zones);
         traffic = new Traffic(clock, new ZoneTraffic(zones::zoneOf, engine.view()));
         clients = new SeenClients(clock);
         context =
                 new BrokerContext(
                         options,
-                        engine,
+                        engine.setup(),
+                        engine.view(),
+                        engine.replica(),
                         storeHost,
                         clock,
                         node.routes(),
@@ -68,13 +76,20 @@ final class ClientServices implements AutoCloseable {
                         clients,
                         node.environment().features(),
                         timers);
-        pulls = new PullProcessor(context, sessions);
-        pops = new PopProcessor(context, sessions);
-        redelivery = new PopRedelivery(context);
-        transactions = new TransactionProcessor(context, sessions);
-        deduplicator = new SendDeduplicator(engine, storeHost, clock);
+        pulls = new PullProcessor(context, engine.offsets(), engine.master(), sessions);
+        pops = new PopProcessor(context, engine.pops(), sessions);
+        redelivery = new PopRedelivery(context, engine.alarms(), engine.pops());
+        transactions = new TransactionProcessor(context, engine.pending(), sessions);
+        deduplicator = new SendDeduplicator(engine.view(), engine.master(), storeHost, clock);
         forwarder =
-                new SendForwarder(options, node.routes(), engine, clock, timers, node.newClient());
+                new SendForwarder(
+                        options,
+                        node.routes(),
+                        engine.replica(),
+                        engine.site(),
+                        clock,
+                        timers,
+                        node.newClient());
     }
 
     /**
@@ -84,16 +99,23 @@ final class ClientServices implements AutoCloseable {
     RequestHandler handler(JmsProcessor jms) {
         BrokerRequests requests =
                 new BrokerRequests(
+                        engine,
                         context,
                         sessions,
-                        new SendProcessor(context, sessions, deduplicator, forwarder),
+                        new SendProcessor(
+                                context,
+                                engine.site(),
+                                engine.sends(),
+                                sessions,
+                                deduplicator,
+                                forwarder),
                         pulls,
                         pops,
                         transactions,
-                        new ReplicationProcessor(context, context.timers()),
+                        new ReplicationProcessor(context, engine.master(), context.timers()),
                         jms);
-        RequestHandler handler = new SiteFilter(context.engine().site().fence(), requests);
-        handler = new DrainFilter(context, handler);
+        RequestHandler handler = new SiteFilter(engine.site().fence(), requests);
+        handler = new DrainFilter(context, engine.jms().log(), handler);
         handler = new AccessGate(node.access(), clients, handler);
         return new AuditFilter(context.group(), node.access(), handler);
     }

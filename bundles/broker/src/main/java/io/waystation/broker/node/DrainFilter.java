@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Refuses new messages while the group is being deleted, and reports when none is in flight any
  * more. Consumers are still served. Called on I/O threads.
  */
-record DrainFilter(BrokerContext context, RequestHandler next) implements RequestHandler {
+record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
+        implements RequestHandler {
     private static final List<Table> JMS_DATA = List.of(Table.DESTINATION, Table.BRANCH);
 
     @Override
@@ -56,7 +57,7 @@ record DrainFilter(BrokerContext context, RequestHandler next) implements Reques
     /** Responds once everything that was admitted before is committed. */
     private void reportStatus(RemotingChannel channel, RemotingCommand request) {
         boolean wasDraining = isDraining();
-        JmsLog log = context.engine().jmsLog();
+
         Completion respond =
                 new Completion() {
                     @Override

@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.lifecycle.StrategyBinding;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicaPorts;
@@ -27,7 +28,8 @@ final class GroupStrategies {
     private final Map<String, ReplicationStrategy> installed = new ConcurrentHashMap<>();
     private final GroupName group;
     private final String initialStrategy;
-    private final GroupEngine engine;
+    private final ReplicaView replica;
+    private final StrategyBinding replication;
     private final SerialExecutor executor;
     private final Function<String, ReplicaPorts> ports;
     private final BooleanSupplier mayHaveGrown;
@@ -45,13 +47,15 @@ final class GroupStrategies {
     GroupStrategies(
             GroupName group,
             String initialStrategy,
-            GroupEngine engine,
+            ReplicaView replica,
+            StrategyBinding replication,
             SerialExecutor executor,
             Function<String, ReplicaPorts> ports,
             BooleanSupplier mayHaveGrown) {
         this.group = group;
         this.initialStrategy = initialStrategy;
-        this.engine = engine;
+        this.replica = replica;
+        this.replication = replication;
         this.executor = executor;
         this.ports = ports;
         this.mayHaveGrown = mayHaveGrown;
@@ -59,7 +63,7 @@ final class GroupStrategies {
 
     /** Returns the name of the strategy that the group currently uses. */
     String name() {
-        return engine.strategy(initialStrategy);
+        return replica.strategy(initialStrategy);
     }
 
     /**
@@ -116,7 +120,7 @@ final class GroupStrategies {
             // controller has since added replicas.
             executor.schedule(REJOIN_POLL_NS, () -> retry(strategy));
         } else {
-            engine.attach(strategy, ports.apply(strategy.name()));
+            replication.attach(strategy, ports.apply(strategy.name()));
         }
     }
 

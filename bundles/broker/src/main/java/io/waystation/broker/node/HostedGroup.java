@@ -144,7 +144,7 @@ public final class HostedGroup implements AutoCloseable {
 
     /** Returns the open replica's engine without waiting for a change of strategy. */
     Optional<GroupEngine> engine() {
-        return Optional.ofNullable(broker).map(open -> open.replica().engine());
+        return Optional.ofNullable(broker).map(Broker::engine);
     }
 
     /**
@@ -201,7 +201,7 @@ public final class HostedGroup implements AutoCloseable {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
         site.opened(opened.replica());
-        RestoredStore.holdRetention(opened.replica().engine().trimHolds(), options.directory());
+        RestoredStore.holdRetention(opened.engine().trimHolds(), options.directory());
         opened.whenReady(() -> executor.execute(() -> ready(opened)));
         var unused =
                 opened.failure()

@@ -1,7 +1,8 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.spi.env.NodeClock;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,8 @@ final class MastershipHandOver {
      */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final GroupEngine engine;
+    private final ReplicaView replica;
+    private final GroupSetup setup;
     private final NodeClock clock;
 
     /** Null when the group has one replica. */
@@ -40,8 +42,13 @@ final class MastershipHandOver {
      */
     private record Attempt(CountDownLatch done, long deadlineNs) {}
 
-    MastershipHandOver(GroupEngine engine, NodeClock clock, @Nullable ReplicaResources home) {
-        this.engine = engine;
+    MastershipHandOver(
+            ReplicaView replica,
+            GroupSetup setup,
+            NodeClock clock,
+            @Nullable ReplicaResources home) {
+        this.replica = replica;
+        this.setup = setup;
         this.clock = clock;
         this.home = home;
     }
@@ -53,8 +60,8 @@ final class MastershipHandOver {
     void begin() {
         if (home == null
                 || attempt != null
-                || engine.status().role() != GroupStatus.Role.MASTER
-                || engine.status().inSync().size() < 2) {
+                || replica.status().role() != GroupStatus.Role.MASTER
+                || replica.status().inSync().size() < 2) {
             return;
         }
         attempt = new Attempt(new CountDownLatch(1), clock.monotonicNs() + TIMEOUT_NS);
@@ -71,9 +78,9 @@ final class MastershipHandOver {
             return;
         }
         if (Broker.await(current.done, current.deadlineNs - clock.monotonicNs())) {
-            LOG.info("Group {} was handed over", engine.setup().group());
+            LOG.info("Group {} was handed over", setup.group());
         } else {
-            LOG.warn("Group {} was not handed over; an election follows", engine.setup().group());
+            LOG.warn("Group {} was not handed over; an election follows", setup.group());
         }
         attempt = null;
     }
@@ -81,7 +88,7 @@ final class MastershipHandOver {
     /** Completes the handover once this replica has become the slave of a known master. */
     void onSlave() {
         Attempt current = attempt;
-        if (current != null && engine.status().master() != null) {
+        if (current != null && replica.status().master() != null) {
             current.done.countDown();
         }
     }

@@ -1,6 +1,7 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.verify.CatchUpResult;
@@ -25,7 +26,8 @@ public final class ReplicaMaintenance {
     private static final long MASTER_TIMEOUT_MS = 10_000;
 
     private final BrokerOptions options;
-    private final GroupEngine engine;
+    private final SiteGate site;
+    private final ReplicaView replica;
     private final GroupStore store;
     private final NodeClock clock;
 
@@ -34,12 +36,14 @@ public final class ReplicaMaintenance {
 
     ReplicaMaintenance(
             BrokerOptions options,
-            GroupEngine engine,
+            SiteGate site,
+            ReplicaView replica,
             GroupStore store,
             NodeClock clock,
             @Nullable ReplicaResources home) {
         this.options = options;
-        this.engine = engine;
+        this.site = site;
+        this.replica = replica;
         this.store = store;
         this.clock = clock;
         this.verifier = home == null ? null : home.verifier();
@@ -54,7 +58,7 @@ public final class ReplicaMaintenance {
     public BackupSummary backup(Path directory, @Nullable Path base, BackupProgress progress) {
         long startedMs = clock.wallMs();
         Check.input(
-                !engine.site().state().entry().isStale(),
+                !site.state().entry().isStale(),
                 "Group %s is being seeded at this site; back it up at the primary",
                 options.group());
         CatchUpResult catchUp =
@@ -77,7 +81,7 @@ public final class ReplicaMaintenance {
                 new BackupOrigin(
                         options.node(),
                         options.group(),
-                        engine.strategy(options.strategy()),
+                        replica.strategy(options.strategy()),
                         startedMs,
                         catchUp == CatchUpResult.CAUGHT_UP);
         return base == null
@@ -93,7 +97,7 @@ public final class ReplicaMaintenance {
         return new BackupThrottle(
                 progress,
                 dutyPercent,
-                () -> engine.site().state().point().position(),
+                () -> site.state().point().position(),
                 clock::monotonicNs,
                 LockSupport::parkNanos);
     }

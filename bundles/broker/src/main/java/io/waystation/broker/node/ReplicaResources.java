@@ -1,7 +1,8 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
-import io.waystation.broker.group.lifecycle.ReplicaControl;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.lifecycle.StrategyBinding;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineDirectory;
@@ -11,6 +12,7 @@ import io.waystation.broker.replica.ReplicaDirectory;
 import io.waystation.broker.replica.ReplicaDisks;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
+import io.waystation.broker.replica.verify.VerifiedReplica;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.LogFrame;
@@ -41,7 +43,7 @@ final class ReplicaResources implements AutoCloseable {
     private final Rebuilds rebuilds;
     private final ReplicaVerifier verifier;
     private final ReplicaDisks disks;
-    private final ReplicaControl control;
+    private final ReplicaView replica;
     private final SiteGate site;
     private Mastership mastership = Mastership.NONE;
 
@@ -54,7 +56,7 @@ final class ReplicaResources implements AutoCloseable {
     ReplicaResources(
             BrokerOptions options, NodeServices node, GroupEngine engine, GroupStore store) {
         this.log = store.log();
-        this.control = engine.control();
+        this.replica = engine.replica();
         this.site = engine.site();
         this.options = options;
         this.controllers = node.controllers();
@@ -66,7 +68,8 @@ final class ReplicaResources implements AutoCloseable {
                                 options.replicas().quarantineBytesMax())
                         .reportingTo(engine.alarms());
         this.channel =
-                node.transport().open("group/" + options.group(), new EngineListener(engine));
+                node.transport()
+                        .open("group/" + options.group(), new EngineListener(engine.replication()));
         this.copies =
                 new StoreCopies(
                         options.group(),
@@ -75,16 +78,22 @@ final class ReplicaResources implements AutoCloseable {
                         node.transport(),
                         node.environment(),
                         engine.alarms());
-        this.rebuilds = new Rebuilds(engine, copies);
+        this.rebuilds = new Rebuilds(engine.control(), engine.setup(), copies);
         this.verifier =
                 new ReplicaVerifier(
-                        engine,
+                        new VerifiedReplica(
+                                engine.setup(),
+                                engine.replica(),
+                                engine.control(),
+                                engine.alarms()),
                         store,
                         node.transport(),
                         node.environment(),
                         new ReplicaVerifier.Repairs(
                                 quarantine, rebuilds, options.replicas().options()));
-        this.disks = new ReplicaDisks(engine, node.transport());
+        this.disks =
+                new ReplicaDisks(
+                        engine.setup(), engine.replica(), engine.retention(), node.transport());
     }
 
     ReplicaDisks disks() {
@@ -166,7 +175,7 @@ final class ReplicaResources implements AutoCloseable {
      * crash may have lost the end of the log.
      */
     void stoppedCleanly() {
-        if (directory.identity().stoppedCleanly() || control.hasReachedController()) {
+        if (directory.identity().stoppedCleanly() || replica.hasReachedController()) {
             directory.stoppedCleanly();
         }
     }
@@ -180,16 +189,16 @@ final class ReplicaResources implements AutoCloseable {
         channel.close();
     }
 
-    private record EngineListener(GroupEngine engine) implements ChannelListener {
+    private record EngineListener(StrategyBinding replication) implements ChannelListener {
         @Override
         public void received(NodeId from, ByteBuffer message) {
-            engine.receive(
+            replication.receive(
                     from, ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip());
         }
 
         @Override
         public void disconnected(NodeId peer) {
-            engine.disconnected(peer);
+            replication.disconnected(peer);
         }
     }
 }

@@ -40,7 +40,12 @@ public final class RoutePublisher {
         this.address = port.endpoint();
         this.floating =
                 new FloatingEndpoint(
-                        engine, clock, options.bind(), address, port::resetConnectionsTo);
+                        engine.alarms(),
+                        engine.replica(),
+                        clock,
+                        options.bind(),
+                        address,
+                        port::resetConnectionsTo);
     }
 
     /** Republishes the master whenever its floating address changes. Thread-safe. */
@@ -48,7 +53,7 @@ public final class RoutePublisher {
         floating.watch(
                 executor,
                 () -> {
-                    if (isMaster && engine.isMaster()) {
+                    if (isMaster && engine.replica().isMaster()) {
                         publish(BrokerOptions.Replicas.MASTER_ID, floating.refresh());
                     }
                 });
@@ -68,7 +73,7 @@ public final class RoutePublisher {
      * to the primary site.
      */
     void siteChanged() {
-        GroupStatus status = engine.status();
+        GroupStatus status = engine.replica().status();
         String primary = engine.site().fence().primaryAddress();
         if (engine.site().isMaster() && !primary.isEmpty()) {
             publishMaster(status.term(), primary);

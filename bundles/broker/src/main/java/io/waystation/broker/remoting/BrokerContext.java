@@ -1,11 +1,12 @@
 package io.waystation.broker.remoting;
 
 import io.waystation.broker.acl.SeenClients;
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.command.Refusal;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.stats.Traffic;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 
 /**
- * The state and services that the request processors of one group share.
+ * The state and services that the request processors of one group share. A processor that writes
+ * receives the commands that it needs separately.
  *
  * @param options the broker's configuration
  * @param storeHost the broker address that is embedded in this group's message ids
@@ -35,7 +37,9 @@ import java.nio.ByteBuffer;
  */
 public record BrokerContext(
         BrokerOptions options,
-        GroupEngine engine,
+        GroupSetup setup,
+        GroupView view,
+        ReplicaView replica,
         HostAddress storeHost,
         NodeClock clock,
         RouteRegistry routes,
@@ -46,12 +50,8 @@ public record BrokerContext(
         SerialExecutor timers) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerContext.class);
 
-    public GroupView view() {
-        return engine.view();
-    }
-
     public String group() {
-        return engine.setup().group().value();
+        return setup.group().value();
     }
 
     /**

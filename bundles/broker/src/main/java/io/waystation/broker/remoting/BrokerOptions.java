@@ -1,18 +1,22 @@
 package io.waystation.broker.remoting;
 
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.config.GroupSetup.Pending;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.broker.group.config.GroupSetup.Topics;
+import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
+import io.waystation.wire.message.HostAddress;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The configuration of one group's broker.
@@ -118,6 +122,21 @@ public record BrokerOptions(
         own.putAll(retention.asMap());
         own.put(GroupOptions.STRATEGY, currentStrategy);
         return own;
+    }
+
+    /** Returns the configuration of this replica's engine. */
+    public GroupSetup groupSetup(HostAddress storeHost, Supplier<DiskUsage> disk) {
+        return new GroupSetup(
+                group(),
+                node(),
+                members(),
+                replicas().forcesToDevice(),
+                cluster(),
+                BrokerContext.hostBytes(storeHost),
+                topics(),
+                retention(),
+                pending(),
+                disk);
     }
 
     /** Returns these options with the topology's current members, if this node is one of them. */

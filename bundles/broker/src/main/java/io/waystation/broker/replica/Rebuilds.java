@@ -1,6 +1,7 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.ReplicaControl;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 
@@ -15,12 +16,14 @@ import org.slf4j.LoggerFactory;
 public final class Rebuilds {
     private static final Logger LOG = LoggerFactory.getLogger(Rebuilds.class);
 
-    private final GroupEngine engine;
+    private final ReplicaControl control;
+    private final GroupSetup setup;
     private final StoreCopies copies;
     private volatile @Nullable Runnable whenRebuilt;
 
-    public Rebuilds(GroupEngine engine, StoreCopies copies) {
-        this.engine = engine;
+    public Rebuilds(ReplicaControl control, GroupSetup setup, StoreCopies copies) {
+        this.control = control;
+        this.setup = setup;
         this.copies = copies;
     }
 
@@ -36,7 +39,8 @@ public final class Rebuilds {
     public void rebuildLagging(NodeId master) {
         Runnable reopen = whenRebuilt;
         if (reopen != null) {
-            copies.fetch(master, () -> engine.retire(() -> accept(reopen, false), copies::discard));
+            copies.fetch(
+                    master, () -> control.retire(() -> accept(reopen, false), copies::discard));
         }
     }
 
@@ -60,7 +64,7 @@ public final class Rebuilds {
             LOG.warn(
                     "Group {}: no healthy replica can provide a copy; rejoining with the damaged"
                             + " store",
-                    engine.setup().group());
+                    setup.group());
             reopen.run();
         }
     }
@@ -76,7 +80,7 @@ public final class Rebuilds {
         try {
             copies.accept(isDamaged);
         } catch (WaystationException e) {
-            LOG.error("Group {}: {}", engine.setup().group(), e.getMessage());
+            LOG.error("Group {}: {}", setup.group(), e.getMessage());
         }
         // Reopen even after a failure: the old store then requests another copy.
         reopen.run();

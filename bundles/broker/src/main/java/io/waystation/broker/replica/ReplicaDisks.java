@@ -1,8 +1,10 @@
 package io.waystation.broker.replica;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.transport.ChannelListener;
 import io.waystation.spi.transport.NodeChannel;
@@ -30,14 +32,22 @@ public final class ReplicaDisks implements AutoCloseable {
     private static final int LENGTH = 1 + 2 * Long.BYTES;
 
     private final Map<NodeId, DiskUsage> reports = new ConcurrentHashMap<>();
-    private final GroupEngine engine;
+    private final GroupSetup setup;
+    private final ReplicaView replica;
+    private final RetentionControl retentionControl;
     private final NodeTransport transport;
     private final NodeChannel channel;
 
-    public ReplicaDisks(GroupEngine engine, NodeTransport transport) {
-        this.engine = engine;
+    public ReplicaDisks(
+            GroupSetup setup,
+            ReplicaView replica,
+            RetentionControl retentionControl,
+            NodeTransport transport) {
+        this.setup = setup;
+        this.replica = replica;
+        this.retentionControl = retentionControl;
         this.transport = transport;
-        channel = transport.open("disk/" + engine.setup().group(), new Listener());
+        channel = transport.open("disk/" + setup.group(), new Listener());
     }
 
     /** Measures the file system of a directory. */
@@ -57,7 +67,7 @@ public final class ReplicaDisks implements AutoCloseable {
      * it periodically.
      */
     public void exchange() {
-        DiskUsage own = engine.setup().disk().get();
+        DiskUsage own = setup.disk().get();
         ByteBuffer report =
                 ByteBuffer.allocate(LENGTH)
                         .put(VERSION)
@@ -69,14 +79,13 @@ public final class ReplicaDisks implements AutoCloseable {
                 channel.send(peer, report.duplicate());
             }
         }
-        GroupStatus status = engine.status();
+        GroupStatus status = replica.status();
         if (status.role() == GroupStatus.Role.MASTER) {
             // Consider only in-sync replicas, because the others would not apply the trim.
-            engine.retentionControl()
-                    .reportSlaveDisk(
-                            status.inSync().stream()
-                                    .map(node -> reports.getOrDefault(node, DiskUsage.UNLIMITED))
-                                    .reduce(DiskUsage.UNLIMITED, DiskUsage::fuller));
+            retentionControl.reportSlaveDisk(
+                    status.inSync().stream()
+                            .map(node -> reports.getOrDefault(node, DiskUsage.UNLIMITED))
+                            .reduce(DiskUsage.UNLIMITED, DiskUsage::fuller));
         }
     }
 

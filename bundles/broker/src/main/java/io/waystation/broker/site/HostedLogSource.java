@@ -82,7 +82,7 @@ final class HostedLogSource implements LogSource, TrimHold {
         return access.withStore(
                 replica -> {
                     Check.input(
-                            replica.engine().site().fence().role() == SiteRole.PRIMARY,
+                            replica.site().fence().role() == SiteRole.PRIMARY,
                             "Only the primary provides snapshots");
                     replica.store().snapshot(target);
                     return target;

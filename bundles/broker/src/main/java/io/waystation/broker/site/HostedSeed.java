@@ -81,7 +81,7 @@ final class HostedSeed implements MirrorSeed {
         requireReplaceable(replica);
         try {
             quarantine.keepWithContext(
-                    replica.engine().status().term(),
+                    replica.role().status().term(),
                     replica.divergentTail(),
                     replica.store().log(),
                     false);
@@ -126,7 +126,7 @@ final class HostedSeed implements MirrorSeed {
         era.keep(directory.savedMeta());
         // Close first: other replicas install as soon as they see the marker.
         host.closeBroker();
-        Term term = Collections.max(List.of(logTerm, replica.engine().status().term()));
+        Term term = Collections.max(List.of(logTerm, replica.role().status().term()));
 
         try {
             write(

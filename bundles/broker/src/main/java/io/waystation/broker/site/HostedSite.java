@@ -67,8 +67,8 @@ public final class HostedSite implements SiteGroup {
 
     /** Registers a newly opened broker. Call it before a strategy is attached. */
     public void opened(OpenReplica replica) {
-        if (replica.engine().site().fence().setup().hasPeer()) {
-            replica.engine().trimHolds().put("the mirror site", source);
+        if (replica.site().fence().setup().hasPeer()) {
+            replica.trimHolds().put("the mirror site", source);
         }
         access.set(replica);
     }
@@ -100,7 +100,7 @@ public final class HostedSite implements SiteGroup {
 
     @Override
     public SiteAuthority authority() {
-        return access.get().engine().site().authority();
+        return access.get().site().authority();
     }
 
     @Override
@@ -111,7 +111,7 @@ public final class HostedSite implements SiteGroup {
     @Override
     public ReplicaAlarms alarms() {
         return access.find()
-                .<ReplicaAlarms>map(replica -> replica.engine().alarms().ofMaster())
+                .<ReplicaAlarms>map(replica -> replica.alarms().ofMaster())
                 .orElse(ReplicaAlarms.NONE);
     }
 }

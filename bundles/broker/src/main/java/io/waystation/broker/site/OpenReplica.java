@@ -1,7 +1,9 @@
 package io.waystation.broker.site;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.broker.group.site.SiteEntry;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteState;
@@ -39,22 +41,29 @@ import java.util.stream.LongStream;
  *
  * @param address {@code host:port} for clients
  */
-public record OpenReplica(GroupEngine engine, GroupStore store, String address) {
+public record OpenReplica(
+        SiteGate site,
+        ReplicaView role,
+        GroupView view,
+        TrimHolds trimHolds,
+        GroupAlarms alarms,
+        GroupStore store,
+        String address) {
     SiteState state() {
-        return engine.site().state();
+        return site.state();
     }
 
     SiteStatus status(int featureLevel) {
-        SiteGate gate = engine.site();
+
         SiteEpoch epoch;
         SiteRole role;
         do {
             epoch = state().epoch();
-            role = gate.fence().role();
+            role = site.fence().role();
         } while (!epoch.equals(state().epoch()));
-        String obstacle = gate.unwritableReason();
+        String obstacle = site.unwritableReason();
         return new SiteStatus(
-                role, epoch, state().point(), gate.isMaster(), obstacle, address, featureLevel);
+                role, epoch, state().point(), site.isMaster(), obstacle, address, featureLevel);
     }
 
     LogSource.Read read(LogPoint after, int bytesMax) {
@@ -157,7 +166,7 @@ public record OpenReplica(GroupEngine engine, GroupStore store, String address) 
     }
 
     LogSource.Digest digest() {
-        GroupView view = engine.view();
+
         StateDigest state = view.stateDigest();
         MessageDigest offsets = sha256();
         long queues = 0;

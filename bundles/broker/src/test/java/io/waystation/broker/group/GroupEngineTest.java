@@ -118,7 +118,9 @@ final class GroupEngineTest {
         group.store.log().hold(true);
         group.send("T", 0, "b");
         group.send("U", 0, "c");
-        group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
         assertEquals(List.of(), group.drainEvents());
         assertEquals(List.of("a"), group.bodies("T", 0));
@@ -142,7 +144,7 @@ final class GroupEngineTest {
             group.executor.run();
         }
         // While two batches are in flight, later small sends accumulate in the open batch.
-        assertEquals(2, group.engine.status().uncommittedBatches());
+        assertEquals(2, group.engine.replica().status().uncommittedBatches());
         group.store.log().hold(false);
         group.store.log().flush();
         group.executor.run();
@@ -218,14 +220,18 @@ final class GroupEngineTest {
         group.store.log().failNext(Category.RETRY, "too far behind");
         group.send("T", 0, "b", "c");
         group.send("NEW", 0, "d");
-        group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
         assertEquals(
                 List.of("refused BUSY", "refused BUSY", "o refused BUSY"), group.drainEvents());
 
         group.send("T", 0, "e");
         group.send("NEW", 0, "f");
-        group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
         assertEquals(List.of("a", "e"), group.bodies("T", 0));
         assertEquals(List.of("f"), group.bodies("NEW", 0));
@@ -292,12 +298,14 @@ final class GroupEngineTest {
     void replaysTheLogToTheSameState() {
         group.started();
         group.send("T", 0, "a", "b");
-        group.engine.ensureGroup("g", group.completion("g"));
-        group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
-        group.engine.lock("g", "c1", new long[] {1, 2}, group.lockReply("c1"));
+        group.engine.topics().ensureGroup("g", group.completion("g"));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
+        group.engine.locks().lock("g", "c1", new long[] {1, 2}, group.lockReply("c1"));
         group.executor.run();
-        group.engine.unlock("g", "c1", new long[] {2}, group.completion("unlock"));
-        group.engine.deleteTopic("%RETRY%g", group.completion("delete"));
+        group.engine.locks().unlock("g", "c1", new long[] {2}, group.completion("unlock"));
+        group.engine.topics().deleteTopic("%RETRY%g", group.completion("delete"));
         group.send("U", 2, "c");
         group.executor.run();
 
@@ -316,11 +324,12 @@ final class GroupEngineTest {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
-        Term first = group.engine.status().term();
+        Term first = group.engine.replica().status().term();
         GroupFixture restarted =
                 new GroupFixture(group.store, true, GroupSetup.Retention.FOREVER).started();
         assertTrue(
-                restarted.engine.status().term().compareTo(first) > 0, "every start is a new term");
+                restarted.engine.replica().status().term().compareTo(first) > 0,
+                "every start is a new term");
         restarted.send("T", 0, "b");
         restarted.send("U", 0, "c");
         restarted.executor.run();
@@ -380,7 +389,7 @@ final class GroupEngineTest {
         group.started();
         group.send("T", 0, "a");
         group.executor.run();
-        group.engine.detach();
+        group.engine.replication().detach();
         group.executor.run();
         group.drainEvents();
         group.send("T", 0, "b");
@@ -398,18 +407,18 @@ final class GroupEngineTest {
         group.started();
         group.drainEvents();
         long[] queues = {1, 2};
-        group.engine.lock("g", "c1", queues, group.lockReply("c1"));
-        group.engine.lock("g", "c2", queues, group.lockReply("c2"));
+        group.engine.locks().lock("g", "c1", queues, group.lockReply("c1"));
+        group.engine.locks().lock("g", "c2", queues, group.lockReply("c2"));
         group.executor.run();
         assertEquals(List.of("c1 holds 2", "c2 holds 0"), group.drainEvents());
 
         long index = group.store.log().bounds().lastIndex();
         group.advanceMs(40_000);
-        group.engine.lock("g", "c1", new long[] {1}, group.lockReply("c1"));
+        group.engine.locks().lock("g", "c1", new long[] {1}, group.lockReply("c1"));
         group.executor.run();
         assertEquals(index, group.store.log().bounds().lastIndex(), "a renewal is not logged");
         group.advanceMs(40_000);
-        group.engine.lock("g", "c2", queues, group.lockReply("c2"));
+        group.engine.locks().lock("g", "c2", queues, group.lockReply("c2"));
         group.executor.run();
         assertEquals(List.of("c1 holds 1", "c2 holds 1"), group.drainEvents());
         assertEquals("c1", group.engine.view().lockOwner("g", 1));
@@ -419,16 +428,16 @@ final class GroupEngineTest {
     @Test
     void countsEveryLockAsRenewedAtAPromotion() {
         group.started();
-        group.engine.lock("g", "c1", new long[] {1}, group.lockReply("c1"));
+        group.engine.locks().lock("g", "c1", new long[] {1}, group.lockReply("c1"));
         group.executor.run();
         GroupFixture restarted =
                 new GroupFixture(group.store, true, GroupSetup.Retention.FOREVER).started();
         restarted.drainEvents();
-        restarted.engine.lock("g", "c2", new long[] {1}, restarted.lockReply("c2"));
+        restarted.engine.locks().lock("g", "c2", new long[] {1}, restarted.lockReply("c2"));
         restarted.executor.run();
         assertEquals(List.of("c2 holds 0"), restarted.drainEvents());
         restarted.advanceMs(61_000);
-        restarted.engine.lock("g", "c2", new long[] {1}, restarted.lockReply("c2"));
+        restarted.engine.locks().lock("g", "c2", new long[] {1}, restarted.lockReply("c2"));
         restarted.executor.run();
         assertEquals(List.of("c2 holds 1"), restarted.drainEvents());
     }
@@ -436,13 +445,13 @@ final class GroupEngineTest {
     @Test
     void createsRetryTopicWithConsumerGroup() {
         group.started();
-        group.engine.ensureGroup("g", group.completion("g"));
+        group.engine.topics().ensureGroup("g", group.completion("g"));
         group.executor.run();
         assertEquals(
                 1, Objects.requireNonNull(group.engine.view().topic("%RETRY%g")).writeQueues());
         assertNotNull(group.engine.view().group("g"));
         long index = group.store.log().bounds().lastIndex();
-        group.engine.ensureGroup("g", group.completion("g"));
+        group.engine.topics().ensureGroup("g", group.completion("g"));
         group.executor.run();
         assertEquals(index, group.store.log().bounds().lastIndex(), "nothing new, nothing logged");
     }
@@ -453,13 +462,15 @@ final class GroupEngineTest {
         group.send("T", 0, "a");
         group.executor.run();
         int number = Objects.requireNonNull(group.engine.view().topic("T")).number();
-        group.engine.putTopic(new TopicSettings("T", 0, 9, 9, 6, 0, true), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 9, 9, 6, 0, true), group.topicReply());
         group.executor.run();
         TopicSettings changed = Objects.requireNonNull(group.engine.view().topic("T"));
         assertEquals(number, changed.number());
         assertEquals(9, changed.readQueues());
         assertTrue(changed.isOrdered());
-        group.engine.deleteTopic("T", group.completion("delete"));
+        group.engine.topics().deleteTopic("T", group.completion("delete"));
         group.send("T", 0, "b");
         group.executor.run();
         assertTrue(Objects.requireNonNull(group.engine.view().topic("T")).number() > number);
@@ -468,23 +479,25 @@ final class GroupEngineTest {
 
     @Test
     void survivesAStrategyThatThrows() {
-        group.engine.attach(
-                new ReplicationStrategy() {
-                    @Override
-                    public String name() {
-                        return "broken";
-                    }
+        group.engine
+                .replication()
+                .attach(
+                        new ReplicationStrategy() {
+                            @Override
+                            public String name() {
+                                return "broken";
+                            }
 
-                    @Override
-                    public Replica open(ReplicaContext context) {
-                        throw new IllegalStateException("broken");
-                    }
-                },
-                ReplicaPorts.ALONE);
+                            @Override
+                            public Replica open(ReplicaContext context) {
+                                throw new IllegalStateException("broken");
+                            }
+                        },
+                        ReplicaPorts.ALONE);
         group.executor.run();
         assertEquals(1, group.events.size());
         assertTrue(group.events.getFirst().contains("broken"));
-        assertFalse(group.engine.isMaster());
+        assertFalse(group.engine.replica().isMaster());
     }
 
     private static List<String> sorted(List<String> events) {

@@ -125,20 +125,21 @@ public final class GroupFixture
      */
     public GroupFixture started() {
         ReplicationStrategy single = new SingleReplicationStrategy();
-        engine.attach(
-                new ReplicationStrategy() {
-                    @Override
-                    public String name() {
-                        return "single";
-                    }
+        engine.replication()
+                .attach(
+                        new ReplicationStrategy() {
+                            @Override
+                            public String name() {
+                                return "single";
+                            }
 
-                    @Override
-                    public Replica open(ReplicaContext context) {
-                        listener = context.listener();
-                        return single.open(context);
-                    }
-                },
-                ReplicaPorts.ALONE);
+                            @Override
+                            public Replica open(ReplicaContext context) {
+                                listener = context.listener();
+                                return single.open(context);
+                            }
+                        },
+                        ReplicaPorts.ALONE);
         executor.run();
         return this;
     }
@@ -168,7 +169,7 @@ public final class GroupFixture
     }
 
     public void send(String topic, int queueId, List<MessageDraft> drafts) {
-        engine.send(sendCommand(topic, queueId, drafts));
+        engine.sends().send(sendCommand(topic, queueId, drafts));
     }
 
     private SendCommand sendCommand(String topic, int queueId, List<MessageDraft> drafts) {
@@ -287,7 +288,7 @@ public final class GroupFixture
         drainEvents();
         store.log().hold(true);
         send("T", 0, "b");
-        engine.ensureGroup("g", completion("group"));
+        engine.topics().ensureGroup("g", completion("group"));
         executor.run();
         assertEquals(List.of(), drainEvents());
     }

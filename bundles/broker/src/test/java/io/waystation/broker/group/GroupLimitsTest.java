@@ -29,7 +29,7 @@ final class GroupLimitsTest {
             group.listener().onAcknowledged(group.store.log().bounds().endPosition());
             group.executor.run();
         }
-        assertEquals(10, group.engine.status().uncommittedBatches());
+        assertEquals(10, group.engine.replica().status().uncommittedBatches());
         assertEquals("stored T/0@9", group.drainEvents().getLast());
     }
 
@@ -41,13 +41,13 @@ final class GroupLimitsTest {
             group.send("T", 0, "m" + i);
             group.executor.run();
         }
-        assertEquals(2, group.engine.status().uncommittedBatches());
+        assertEquals(2, group.engine.replica().status().uncommittedBatches());
         group.listener().onDoubt("cut off");
         group.executor.run();
-        assertEquals(3, group.engine.status().uncommittedBatches());
+        assertEquals(3, group.engine.replica().status().uncommittedBatches());
         group.send("T", 0, "m10");
         group.executor.run();
-        assertEquals(4, group.engine.status().uncommittedBatches());
+        assertEquals(4, group.engine.replica().status().uncommittedBatches());
     }
 
     @Test
@@ -67,10 +67,14 @@ final class GroupLimitsTest {
         GroupFixture strict =
                 new GroupFixture(new MemoryGroupStore(), false, GroupSetup.Retention.FOREVER)
                         .started();
-        strict.engine.putTopic(
-                new TopicSettings("RO", 0, 2, 2, TopicSettings.READ, 0, false),
-                strict.topicReply());
-        strict.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), strict.topicReply());
+        strict.engine
+                .topics()
+                .putTopic(
+                        new TopicSettings("RO", 0, 2, 2, TopicSettings.READ, 0, false),
+                        strict.topicReply());
+        strict.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), strict.topicReply());
         strict.executor.run();
         strict.drainEvents();
         strict.send("absent", 0, "a");
@@ -123,7 +127,7 @@ final class GroupLimitsTest {
             }
             group.executor.run();
         }
-        assertTrue(group.engine.status().uncommittedBatches() <= 17);
+        assertTrue(group.engine.replica().status().uncommittedBatches() <= 17);
         group.store.log().flush();
         group.executor.run();
         group.store.log().flush();
@@ -182,9 +186,12 @@ final class GroupLimitsTest {
     void refusesIllegalTopicsAndQueueCounts() {
         group.started();
         group.drainEvents();
-        group.engine.putTopic(new TopicSettings("a b", 0, 1, 1, 6, 0, false), group.topicReply());
-        group.engine.putTopic(
-                new TopicSettings("T", 0, 1, 1_000_000, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("a b", 0, 1, 1, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 1, 1_000_000, 6, 0, false), group.topicReply());
         group.executor.run();
         assertEquals(
                 List.of("topic refused TOPIC_ILLEGAL", "topic refused INVALID"),

@@ -296,9 +296,9 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     public void startHandOver() {
         detach();
         await(() -> !routes.hasBroker());
-        GroupEngine engine = broker.replica().engine();
-        engine.attach(strategy, ReplicaPorts.ALONE.with(new NoController()));
-        await(() -> engine.isMaster() && routes.hasBroker());
+        GroupEngine engine = broker.engine();
+        engine.replication().attach(strategy, ReplicaPorts.ALONE.with(new NoController()));
+        await(() -> engine.replica().isMaster() && routes.hasBroker());
         isHandingOver = true;
     }
 

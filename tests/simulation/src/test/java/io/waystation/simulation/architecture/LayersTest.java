@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
+import io.waystation.broker.group.GroupEngine;
 import io.waystation.spi.env.ThreadEnvironment;
 
 import java.nio.file.CopyOption;
@@ -240,6 +241,17 @@ class LayersTest {
                             "org.osgi.framework..",
                             "org.osgi.service.cm..",
                             "org.osgi.service.log..");
+
+    /** Code that uses a feature of a group takes that feature's interface. */
+    @ArchTest
+    static final ArchRule onlyTheHostUsesTheGroupEngine =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "io.waystation.broker.group", "io.waystation.broker.node")
+                    .should()
+                    .dependOnClassesThat()
+                    .belongToAnyOf(GroupEngine.class);
 
     @ArchTest
     static final ArchRule namesAreNotGeneric =

@@ -214,24 +214,25 @@ class PendingMessagesScaleTest {
             GroupListeners listeners =
                     new GroupListeners(events, events, events, events, events, events, events);
             engine = new GroupEngine(setup, store, environment, executor, listeners);
-            engine.attach(new SingleReplicationStrategy(), ReplicaPorts.ALONE);
+            engine.replication().attach(new SingleReplicationStrategy(), ReplicaPorts.ALONE);
             assertTrue(master.await(WAIT_S, TimeUnit.SECONDS));
         }
 
         void send(Semaphore permits, MessageDraft draft) throws InterruptedException {
             permits.acquire();
-            engine.send(
-                    new SendCommand("T", 0, 1, List.of(draft)) {
-                        @Override
-                        public void committed() {
-                            permits.release();
-                        }
+            engine.sends()
+                    .send(
+                            new SendCommand("T", 0, 1, List.of(draft)) {
+                                @Override
+                                public void committed() {
+                                    permits.release();
+                                }
 
-                        @Override
-                        public void refused(Refusal refusal) {
-                            LOG.error("Refused: {}", refusal);
-                        }
-                    });
+                                @Override
+                                public void refused(Refusal refusal) {
+                                    LOG.error("Refused: {}", refusal);
+                                }
+                            });
         }
 
         long delivered() {

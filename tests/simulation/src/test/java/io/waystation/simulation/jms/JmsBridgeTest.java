@@ -138,20 +138,22 @@ final class JmsBridgeTest {
      * compare against the topic's contents.
      */
     private void sendByRocketMq(ByteBuffer body, int systemFlag) {
-        node.engine.send(
-                new SendCommand(
-                        "orders",
-                        0,
-                        1,
-                        List.of(
-                                new MessageDraft(body, ByteBuffer.allocate(0))
-                                        .flagged(0, systemFlag))) {
-                    @Override
-                    public void committed() {}
+        node.engine
+                .sends()
+                .send(
+                        new SendCommand(
+                                "orders",
+                                0,
+                                1,
+                                List.of(
+                                        new MessageDraft(body, ByteBuffer.allocate(0))
+                                                .flagged(0, systemFlag))) {
+                            @Override
+                            public void committed() {}
 
-                    @Override
-                    public void refused(Refusal refusal) {}
-                });
+                            @Override
+                            public void refused(Refusal refusal) {}
+                        });
     }
 
     private List<StoredMessage> topic() {

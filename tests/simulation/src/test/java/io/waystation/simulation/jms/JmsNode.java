@@ -130,15 +130,16 @@ final class JmsNode
     }
 
     void trim(long position) {
-        engine.trim(
-                position,
-                new Completion() {
-                    @Override
-                    public void committed() {}
+        engine.retention()
+                .trim(
+                        position,
+                        new Completion() {
+                            @Override
+                            public void committed() {}
 
-                    @Override
-                    public void refused(Refusal refusal) {}
-                });
+                            @Override
+                            public void refused(Refusal refusal) {}
+                        });
     }
 
     /** Asserts that the state contains no rows for any message. */
@@ -209,11 +210,11 @@ final class JmsNode
                         environment,
                         executor,
                         new GroupListeners(this, this, this, this, this, this, this));
-        service = new JmsService(engine, environment, executor, "elsewhere"::equals);
+        service = new JmsService(engine.jms(), environment, executor, "elsewhere"::equals);
         strategy =
                 new DelayedStrategy(
                         loop, random.split(), committed, OtherMaster.NONE, faultRates, () -> {});
-        engine.attach(strategy, ReplicaPorts.ALONE);
+        engine.replication().attach(strategy, ReplicaPorts.ALONE);
     }
 
     @Override

@@ -2,7 +2,10 @@ package io.waystation.broker.group.command;
 
 import java.util.function.Consumer;
 
-/** Runs commands on the group's executor while this node is master. Thread-safe. */
+/**
+ * Runs commands on the group's executor while this node is master. Thread-safe, except for {@link
+ * #run}.
+ */
 public interface CommandDispatcher {
 
     /**
@@ -12,4 +15,9 @@ public interface CommandDispatcher {
      * @param refused called if the command is refused or throws
      */
     void post(Runnable command, Consumer<Refusal> refused);
+
+    /**
+     * Like {@link #post}, but runs the command immediately. Must be called on the group's executor.
+     */
+    void run(Runnable command, Consumer<Refusal> refused);
 }

@@ -51,4 +51,9 @@ public record Refusal(Reason reason, String text) {
     public Refusal inDoubt() {
         return new Refusal(Reason.IN_DOUBT, text + "; it is not known whether this is stored");
     }
+
+    /** Returns the refusal for a command that does not fit into the group's queue. */
+    public static Refusal overloaded() {
+        return new Refusal(Reason.BUSY, "the broker is overloaded: retry later");
+    }
 }

@@ -1,5 +1,6 @@
 package io.waystation.broker.group.health;
 
+import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.Names;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  * never refused here. The disk is polled every second, and sooner under heavy writes. Confined to
  * the group's executor.
  */
-public final class DiskGuard {
+public final class DiskGuard implements GroupFeature {
     private static final String DISK_FULL = "DISK_FULL";
     private static final long POLL_BYTES_MIN = 1 << 20;
 
@@ -63,6 +64,11 @@ public final class DiskGuard {
         this.disk = disk;
         this.store = store;
         this.alarms = alarms;
+    }
+
+    @Override
+    public void tick() {
+        poll();
     }
 
     /** Polls the disk. */

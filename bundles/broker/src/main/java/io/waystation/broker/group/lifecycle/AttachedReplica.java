@@ -29,7 +29,7 @@ import java.util.TreeSet;
  * controller connection. An instance lives from attaching the strategy until detaching it. Confined
  * to the group's executor, except that {@link #inSync(boolean)} is thread-safe.
  */
-public final class AttachedReplica implements AutoCloseable {
+final class AttachedReplica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AttachedReplica.class);
     private static final int REPORTED_DROPS_MAX = 100;
 
@@ -73,7 +73,7 @@ public final class AttachedReplica implements AutoCloseable {
         return replica;
     }
 
-    public DecisionTracker decisions() {
+    DecisionTracker decisions() {
         return decisions;
     }
 

@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
  * A {@link Mastership} decorator that records the controller's latest decision, for status
  * reporting, and the desired strategy and options of the group. Thread-safe.
  */
-public final class DecisionTracker implements Mastership {
+final class DecisionTracker implements Mastership {
     private final Mastership controller;
     private final UnaryOperator<GroupDecision> localizer;
     private final Runnable onConfigChange;

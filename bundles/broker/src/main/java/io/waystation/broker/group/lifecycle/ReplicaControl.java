@@ -1,92 +1,24 @@
 package io.waystation.broker.group.lifecycle;
 
-import io.waystation.broker.group.command.CommandDispatcher;
-import io.waystation.broker.group.command.Refusal;
-import io.waystation.broker.group.command.Reply;
-import io.waystation.broker.group.state.Overlay;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.health.DiskActivity;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Queries and restricts this replica's role in replication. Thread-safe; never blocks. */
+/** Monitors and restricts this replica's role in replication. Thread-safe; never blocks. */
 public final class ReplicaControl {
     private final ReplicaLifecycle lifecycle;
     private final SerialExecutor executor;
-    private final CommandDispatcher dispatcher;
-    private final Overlay overlay;
 
-    public ReplicaControl(
-            ReplicaLifecycle lifecycle,
-            SerialExecutor executor,
-            CommandDispatcher dispatcher,
-            Overlay overlay) {
+    public ReplicaControl(ReplicaLifecycle lifecycle, SerialExecutor executor) {
         this.lifecycle = lifecycle;
         this.executor = executor;
-        this.dispatcher = dispatcher;
-        this.overlay = overlay;
-    }
-
-    /** Returns whether the controller has responded to this replica since its store was opened. */
-    public boolean hasReachedController() {
-        return lifecycle.hasReachedController();
-    }
-
-    /**
-     * Runs the action on the group's executor if a write would be accepted now; otherwise reports
-     * the refusal that the write would get.
-     */
-    public void whenWritable(Runnable action, Consumer<Refusal> refused) {
-        dispatcher.post(
-                () -> {
-                    try {
-                        Objects.requireNonNull(lifecycle.attached())
-                                .replica()
-                                .checkWritable(lifecycle.term());
-                    } catch (WaystationException e) {
-                        refused.accept(
-                                new Refusal(Refusal.Reason.BUSY, String.valueOf(e.getMessage())));
-                        return;
-                    }
-                    action.run();
-                },
-                refused);
-    }
-
-    /**
-     * Reports the end of a queue, including the messages that this master has not applied yet.
-     * Refused unless this replica is master.
-     */
-    public void proposedEnd(long queue, Reply<Long> reply) {
-        dispatcher.post(() -> reply.done(overlay.nextOffset(queue)), reply::refused);
-    }
-
-    /** Returns how certain this replica's mastership is. Call it on the group's executor. */
-    public MasterClaim claim(long nowNs) {
-        AttachedReplica attached = lifecycle.attached();
-        if (attached == null || !lifecycle.isMaster()) {
-            return MasterClaim.NONE;
-        }
-        long leaseNs = attached.decisions().leaseUntilNs(lifecycle.term());
-        if (attached.strategy().isSelfElected()
-                || (leaseNs != Long.MIN_VALUE && nowNs - leaseNs < 0)) {
-            return MasterClaim.CONFIRMED;
-        }
-        try {
-            attached.replica().checkWritable(lifecycle.term());
-            return MasterClaim.UNCONFIRMED;
-        } catch (WaystationException fenced) {
-            return MasterClaim.NONE;
-        }
     }
 
     /**
@@ -113,11 +45,25 @@ public final class ReplicaControl {
                 });
     }
 
-    /** Returns the group's options in the configuration document; empty while they are unknown. */
-    public Map<String, String> options() {
-        AttachedReplica attached = lifecycle.attached();
-        Map<String, String> options = attached == null ? null : attached.decisions().options();
-        return options == null ? Map.of() : options;
+    /**
+     * Detaches the strategy permanently so that the replica's data can be replaced, provided that
+     * the replica still {@linkplain RoleListener#onRebuild needs a rebuild}. The unapplied log tail
+     * is quarantined first. Exactly one of the callbacks runs, on the executor. The caller must
+     * still stop the engine.
+     *
+     * @param refused receives the reason why the data must be kept
+     */
+    public void retire(Runnable whenRetired, Consumer<String> refused) {
+        executor.execute(
+                () -> {
+                    lifecycle.poll();
+                    String reason = lifecycle.retire();
+                    if (reason == null) {
+                        whenRetired.run();
+                    } else {
+                        refused.accept(reason);
+                    }
+                });
     }
 
     /** Like {@link #handOver}, but a self-electing group prefers the given successor. */

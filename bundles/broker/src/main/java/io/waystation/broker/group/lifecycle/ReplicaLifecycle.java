@@ -14,7 +14,6 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -41,7 +40,7 @@ public final class ReplicaLifecycle {
     private final SerialExecutor executor;
     private final StrategyEpochs epochs;
     private final StrategyChange change;
-    private final Callbacks callbacks;
+    private final ReplicaCallbacks callbacks;
     private final GroupAlarms alarms;
 
     private volatile Role role = Role.IDLE;
@@ -55,58 +54,6 @@ public final class ReplicaLifecycle {
     private boolean isBarred;
     private volatile boolean hasReachedController;
 
-    /**
-     * The engine's reactions to lifecycle and replication events. Called on the group's executor.
-     */
-    public interface Callbacks {
-        /** Starts the writers, because this node has become master. */
-        void startMastership(Replica master, Term term);
-
-        /** Proposes the open batch, because the master accepts no new commands and is draining. */
-        void beginDrain();
-
-        /** Returns whether no batch is open or in flight. */
-        boolean isIdle();
-
-        /**
-         * Stops the writers and refuses the commands in flight, because this node is no longer
-         * master.
-         */
-        void endMastership(Refusal refusal);
-
-        /** Reports that this replica follows a master or waits for an election. */
-        void follow(Term term);
-
-        /** Applies the frames up to the given index, which are now committed. */
-        void committed(long index);
-
-        /**
-         * Acknowledges, before the commit, the sends in records that end at or before the given
-         * position.
-         */
-        void acknowledged(long position);
-
-        /** Fails the commands in flight, whose records may or may not be committed later. */
-        void failInFlight(Refusal refusal);
-
-        /** Returns the index of the last frame that is applied to the state and the store. */
-        long appliedIndex();
-
-        /** Reports that this replica's data must be replaced by a copy from the given node. */
-        void rebuild(NodeId from);
-
-        /**
-         * Writes the barrier, the final record of the current strategy epoch. Called only on the
-         * master.
-         *
-         * @throws WaystationException ({@code RETRY}) if the record cannot be written now
-         */
-        void endEpoch(ReplicationStrategy next, Completion completion);
-
-        /** Reports that the group has failed and stopped on this node. */
-        void failed(WaystationException cause);
-    }
-
     public ReplicaLifecycle(
             GroupSetup setup,
             MessageLog log,
@@ -114,7 +61,7 @@ public final class ReplicaLifecycle {
             SerialExecutor executor,
             StrategyEpochs epochs,
             StrategyListener listener,
-            Callbacks callbacks) {
+            ReplicaCallbacks callbacks) {
         this.setup = setup;
         this.log = new WatchedLog(setup.group(), log);
         this.environment = environment;
@@ -135,7 +82,7 @@ public final class ReplicaLifecycle {
         return log;
     }
 
-    public @Nullable AttachedReplica attached() {
+    @Nullable AttachedReplica attached() {
         return attached;
     }
 
@@ -151,11 +98,11 @@ public final class ReplicaLifecycle {
         }
     }
 
-    public Role role() {
+    Role role() {
         return role;
     }
 
-    public boolean isMaster() {
+    boolean isMaster() {
         return role == Role.MASTER;
     }
 
@@ -171,17 +118,17 @@ public final class ReplicaLifecycle {
     /**
      * Returns the term of the mastership that this node holds or follows, or the last known term.
      */
-    public Term term() {
+    Term term() {
         return term;
     }
 
     /** Returns the group's master, or null if it is unknown. */
-    public @Nullable NodeId master() {
+    @Nullable NodeId master() {
         return master;
     }
 
     /** Returns the replicas that have every committed entry, as last reported to this replica. */
-    public Set<NodeId> inSync() {
+    Set<NodeId> inSync() {
         AttachedReplica current = attached;
         return current == null ? Set.of() : current.inSync(isMaster());
     }
@@ -190,7 +137,7 @@ public final class ReplicaLifecycle {
      * Returns the log position up to which each follower has confirmed replication. Meaningful only
      * on the master.
      */
-    public Map<NodeId, Long> followers() {
+    Map<NodeId, Long> followers() {
         return attached == null ? Map.of() : attached.followers();
     }
 
@@ -198,7 +145,7 @@ public final class ReplicaLifecycle {
      * Opens and starts a replica of the given strategy, after detaching the previous one. Does
      * nothing if the log's current epoch belongs to a different strategy.
      */
-    public void attach(ReplicationStrategy next, ReplicaPorts ports) {
+    void attach(ReplicationStrategy next, ReplicaPorts ports) {
         if (!epochs.current().isFirst() && !epochs.current().strategy().equals(next.name())) {
             return;
         }
@@ -237,7 +184,7 @@ public final class ReplicaLifecycle {
     }
 
     /** Detaches the strategy, if one is attached. */
-    public void detach() {
+    void detach() {
         if (attached != null) {
             leave(
                     Role.IDLE,
@@ -245,13 +192,13 @@ public final class ReplicaLifecycle {
         }
     }
 
-    public void receive(NodeId from, ByteBuffer message) {
+    void receive(NodeId from, ByteBuffer message) {
         if (attached != null) {
             attached.receive(from, message);
         }
     }
 
-    public void disconnected(NodeId peer) {
+    void disconnected(NodeId peer) {
         if (attached != null) {
             attached.replica().disconnected(peer);
         }
@@ -300,7 +247,7 @@ public final class ReplicaLifecycle {
      *
      * @return null on success, or the reason why the data must be kept
      */
-    public @Nullable String retire() {
+    @Nullable String retire() {
         AttachedReplica leaving = attached;
         if (role != Role.SLAVE || leaving == null || !leaving.needsRebuild()) {
             return "this replica can follow again";

@@ -46,7 +46,7 @@ public final class StrategyEpochs {
         this.current = ReplicaEra.of(log.meta());
     }
 
-    public ReplicaEra current() {
+    ReplicaEra current() {
         return current;
     }
 

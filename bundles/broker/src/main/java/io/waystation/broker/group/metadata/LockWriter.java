@@ -1,8 +1,10 @@
 package io.waystation.broker.group.metadata;
 
 import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.state.GroupState;
@@ -21,27 +23,46 @@ import java.util.stream.LongStream;
 
 /**
  * Grants queue locks to the clients of a consumer group. Only changes of ownership are written to
- * the log; renewals are kept in the master's memory. Confined to the group's executor.
+ * the log; renewals are kept in the master's memory. Confined to the group's executor, except for
+ * the {@link LockCommands}.
  */
-public final class LockWriter {
+public final class LockWriter implements LockCommands, GroupFeature {
     private static final long LOCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final GroupState state;
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final NodeClock clock;
+    private final CommandDispatcher dispatcher;
 
     /** The monotonic time at which each lock was last acquired or renewed. */
     private final Map<QueueKey, Long> renewedNs = new HashMap<>();
 
-    public LockWriter(GroupState state, Overlay overlay, BatchPipeline pipeline, NodeClock clock) {
+    public LockWriter(
+            GroupState state,
+            Overlay overlay,
+            BatchPipeline pipeline,
+            NodeClock clock,
+            CommandDispatcher dispatcher) {
         this.state = state;
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.clock = clock;
+        this.dispatcher = dispatcher;
+    }
+
+    @Override
+    public void lock(String group, String client, long[] queues, Reply<long[]> reply) {
+        dispatcher.post(() -> doLock(group, client, queues, reply), reply::refused);
+    }
+
+    @Override
+    public void unlock(String group, String client, long[] queues, Completion completion) {
+        dispatcher.post(() -> doUnlock(group, client, queues, completion), completion::refused);
     }
 
     /** Treats every lock as just renewed. Called when this node becomes master. */
+    @Override
     public void start() {
         renewedNs.clear();
         long now = clock.monotonicNs();
@@ -52,7 +73,7 @@ public final class LockWriter {
      * Acquires or renews queue locks for a client, and replies with the requested queues that it
      * now holds.
      */
-    public void lock(String group, String client, long[] queues, Reply<long[]> reply) {
+    private void doLock(String group, String client, long[] queues, Reply<long[]> reply) {
         long now = clock.monotonicNs();
         long[] held =
                 LongStream.of(queues)
@@ -71,7 +92,7 @@ public final class LockWriter {
         pipeline.completeAfterCommit(reply.with(held));
     }
 
-    public void unlock(String group, String client, long[] queues, Completion completion) {
+    private void doUnlock(String group, String client, long[] queues, Completion completion) {
         long[] released =
                 LongStream.of(queues)
                         .filter(queue -> isOwner(new QueueKey(group, queue), client))

@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
 
 /**
  * Commits consumer offsets by adding those that changed to the open batch. Confined to the group's
- * executor, except that {@link #updateAsync} is thread-safe.
+ * executor, except for the {@link OffsetCommands}.
  */
-public final class OffsetWriter {
+public final class OffsetWriter implements OffsetCommands {
     private static final long NONE = -1;
 
     /** Batching delay for asynchronous offset commits. */
@@ -60,7 +60,13 @@ public final class OffsetWriter {
         this.dispatcher = dispatcher;
     }
 
-    public void update(String group, long[] queues, long[] offsets, Completion completion) {
+    @Override
+    public void updateOffsets(
+            String group, long[] queues, long[] toOffsets, Completion completion) {
+        dispatcher.post(() -> update(group, queues, toOffsets, completion), completion::refused);
+    }
+
+    void update(String group, long[] queues, long[] offsets, Completion completion) {
         flushAsyncOffsets();
         for (long queue : queues) {
             Refusal refusal = checkLimit(new QueueKey(group, queue));
@@ -91,7 +97,8 @@ public final class OffsetWriter {
      * every pull, and waking the group's thread and fsyncing the log for each would cost more than
      * the pull itself. Thread-safe.
      */
-    public void updateAsync(String group, long queue, long offset) {
+    @Override
+    public void updateOffsetAsync(String group, long queue, long offset) {
         asyncOffsets.put(new QueueKey(group, queue), offset);
         if (!isFlushScheduled.getAndSet(true)) {
             executor.schedule(

@@ -1,6 +1,7 @@
 package io.waystation.broker.group.metadata;
 
 import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
@@ -19,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
-/** Validates and writes changes to topics and consumer groups. Confined to the group's executor. */
-public final class TopicWriter {
+/**
+ * Validates and writes changes to topics and consumer groups. Confined to the group's executor,
+ * except for the {@link TopicCommands}.
+ */
+public final class TopicWriter implements TopicCommands {
     private static final int READ_WRITE = TopicSettings.READ | TopicSettings.WRITE;
 
     private final GroupSetup.Topics rules;
@@ -29,6 +33,7 @@ public final class TopicWriter {
     private final OffsetWriter offsets;
     private final StateLimits limits;
     private final Predicate<String> mayCreateTopic;
+    private final CommandDispatcher dispatcher;
 
     /**
      * Creates a writer.
@@ -41,20 +46,47 @@ public final class TopicWriter {
             BatchPipeline pipeline,
             OffsetWriter offsets,
             StateLimits limits,
-            Predicate<String> mayCreateTopic) {
+            Predicate<String> mayCreateTopic,
+            CommandDispatcher dispatcher) {
         this.rules = rules;
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.offsets = offsets;
         this.limits = limits;
         this.mayCreateTopic = mayCreateTopic;
+        this.dispatcher = dispatcher;
+    }
+
+    @Override
+    public void putTopic(TopicSettings settings, Reply<TopicSettings> reply) {
+        dispatcher.post(() -> put(settings, reply), reply::refused);
+    }
+
+    @Override
+    public void deleteTopic(String name, Completion completion) {
+        dispatcher.post(() -> delete(name, completion), completion::refused);
+    }
+
+    @Override
+    public void putGroup(ConsumerGroupSettings settings, Completion completion) {
+        dispatcher.post(() -> put(settings, completion), completion::refused);
+    }
+
+    @Override
+    public void ensureGroup(String name, Completion completion) {
+        dispatcher.post(() -> doEnsureGroup(name, completion), completion::refused);
+    }
+
+    @Override
+    public void deleteGroup(String name, boolean deletesOffsets, Completion completion) {
+        dispatcher.post(() -> doDeleteGroup(name, deletesOffsets, completion), completion::refused);
     }
 
     /**
      * Creates or updates a topic and assigns its number. Settings marked as automatic never
      * overwrite an existing topic.
      */
-    public void put(TopicSettings requested, Reply<TopicSettings> reply) {
+    private void put(TopicSettings requested, Reply<TopicSettings> reply) {
         Refusal refusal = validate(requested);
         if (refusal != null) {
             reply.refused(refusal);
@@ -79,7 +111,7 @@ public final class TopicWriter {
         }
     }
 
-    public void delete(String name, Completion completion) {
+    private void delete(String name, Completion completion) {
         TopicSettings topic = overlay.topic(name);
         if (topic == null) {
             pipeline.completeAfterCommit(completion);
@@ -136,7 +168,7 @@ public final class TopicWriter {
     }
 
     /** Creates or updates a consumer group, and creates its retry topic if that is missing. */
-    public void put(ConsumerGroupSettings requested, Completion completion) {
+    private void put(ConsumerGroupSettings requested, Completion completion) {
         String retryTopic = Names.retryTopic(requested.name());
         Refusal refusal = validate(requested);
         if (refusal != null) {
@@ -171,7 +203,7 @@ public final class TopicWriter {
     }
 
     /** Creates a consumer group with default settings unless it exists. */
-    public void ensureGroup(String name, Completion completion) {
+    private void doEnsureGroup(String name, Completion completion) {
         ConsumerGroupSettings existing = overlay.group(name);
         Refusal refusal = existing == null ? rules.refusalOfUnknown(name) : null;
         if (refusal != null) {
@@ -186,7 +218,7 @@ public final class TopicWriter {
      *
      * @param deletesOffsets whether to delete its offsets too
      */
-    public void deleteGroup(String name, boolean deletesOffsets, Completion completion) {
+    private void doDeleteGroup(String name, boolean deletesOffsets, Completion completion) {
         ConsumerGroupSettings group = overlay.group(name);
         if (group != null) {
             write(pipeline.open(length(name)), group, true);

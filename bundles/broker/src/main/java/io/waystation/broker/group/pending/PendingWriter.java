@@ -6,9 +6,9 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.DueEntry;
 import io.waystation.broker.group.format.EntryCodec;
-import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.PendingMessage;
@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Processes scheduled and half messages on the master: delivers and recalls scheduled messages,
  * ends transactions and issues transaction checks. A message's outcome and the entry that ends its
- * pending state are written in the same record. The public methods are thread-safe; all others are
- * confined to the group's executor.
+ * pending state are written in the same record. The {@link PendingCommands} are thread-safe; all
+ * other methods are confined to the group's executor.
  */
-public final class PendingWriter {
+public final class PendingWriter implements PendingCommands, GroupFeature {
     private static final int END_LENGTH = 2 * Long.BYTES;
     private static final int CHECK_LENGTH = 4 * Long.BYTES + Integer.BYTES;
 
@@ -85,39 +85,38 @@ public final class PendingWriter {
         checks = new DueRunner(state.halves(), parts, executor, clock, this::check, this::wake);
     }
 
-    /**
-     * Cancels a scheduled message. Refused with {@code OVER} if no such message is pending.
-     *
-     * @param deliverAtMs the delivery time with which the message was sent
-     * @param firstKey the {@link KeyHash} of the message's first key
-     */
+    @Override
     public void recall(long deliverAtMs, long firstKey, Completion completion) {
         dispatcher.post(() -> doRecall(deliverAtMs, firstKey, completion), completion::refused);
     }
 
-    /** Commits or rolls back a transaction. Refused with {@code OVER} if it has already ended. */
+    @Override
     public void endTransaction(TransactionEnd end, Completion completion) {
         dispatcher.post(() -> doEnd(end, completion), completion::refused);
     }
 
     /** Starts deliveries and transaction checks when this node becomes master. */
+    @Override
     public void start() {
         timers.start();
         checks.start();
     }
 
     /** Clears the parked half messages when mastership ends. */
-    public void stop() {
+    @Override
+    public void stop(Refusal refusal) {
         parked.clear();
     }
 
     /** Schedules a round if the records just applied added a new earliest pending message. */
-    public void wakeIfNewEarliest() {
+    @Override
+    public void applied() {
         timers.wakeIfNewEarliest();
         checks.wakeIfNewEarliest();
     }
 
     /** Resumes parked half messages and processes due ones. Called about once a second. */
+    @Override
     public void tick() {
         dispatcher.post(
                 () -> {

@@ -7,8 +7,8 @@ package io.waystation.broker.group.pop;
 public interface PopListener {
     /**
      * Called when a POP delivery was not acknowledged in time. The host must either move the
-     * message to a retry or dead-letter topic ({@link PopService#replace}) or drop it ({@link
-     * PopService#acknowledge}). The call is repeated every few seconds until it does one of the
+     * message to a retry or dead-letter topic ({@link PopCommands#replace}) or drop it ({@link
+     * PopCommands#acknowledge}). The call is repeated every few seconds until it does one of the
      * two.
      */
     default void onPopExpired(PopExpired expired) {

@@ -5,6 +5,7 @@ import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.RequestMode;
@@ -26,10 +27,10 @@ import java.util.function.Consumer;
 /**
  * The entry point for POP consumption. The consumers of a group share all queues. A delivered
  * message is invisible to other consumers for a limited time, and is redelivered unless it is
- * acknowledged within that time. The public methods are thread-safe; all others are confined to the
- * group's executor.
+ * acknowledged within that time. The {@link PopCommands} are thread-safe; all other methods are
+ * confined to the group's executor.
  */
-public final class PopService {
+public final class PopService implements PopCommands, GroupFeature {
     private static final int EXPIRED_PER_CHECK_MAX = 1_024;
 
     /** The delay after which an expired delivery is reported again unless it has been settled. */
@@ -68,26 +69,17 @@ public final class PopService {
         writer = new PopWriter(state, overlay, pipeline, sends, clock);
     }
 
-    /** Executes a POP request. */
+    @Override
     public void pop(PopCommand command) {
         dispatcher.post(() -> reader.pop(command), command::refused);
     }
 
-    /**
-     * Acknowledges deliveries of one consumer group. Replies with the number of deliveries settled,
-     * or is refused if none of the receipts is valid.
-     */
+    @Override
     public void acknowledge(String group, List<PopReceipt> receipts, Reply<Integer> reply) {
         acknowledgements.add(new PopAcknowledgements.Acknowledgement(group, receipts, reply));
     }
 
-    /**
-     * Changes a delivery's invisible time. Replies with the POP time of the new receipt; the old
-     * receipt becomes invalid.
-     *
-     * @param invisibleMs the new invisible time, counted from now
-     * @param suspends whether the next delivery does not count as another attempt
-     */
+    @Override
     public void changeInvisible(
             PopReceipt receipt, long invisibleMs, boolean suspends, Reply<Long> reply) {
         dispatcher.post(
@@ -95,10 +87,7 @@ public final class PopService {
                 reply::refused);
     }
 
-    /**
-     * Atomically replaces an expired delivery with a retry or dead-letter message. Refused if the
-     * delivery was acknowledged meanwhile. The caller must limit the bytes in flight.
-     */
+    @Override
     public void replace(PopReceipt receipt, SendCommand message) {
         dispatcher.post(
                 () -> {
@@ -108,7 +97,7 @@ public final class PopService {
                 message::refused);
     }
 
-    /** Sets whether a consumer group consumes a topic by pull or by POP. */
+    @Override
     public void putRequestMode(RequestMode mode, Completion completion) {
         dispatcher.post(() -> writer.putMode(mode, completion), completion::refused);
     }
@@ -116,12 +105,14 @@ public final class PopService {
     // --- called by the engine
 
     /** Starts the expiry schedule when this node becomes master. */
+    @Override
     public void start() {
         state.schedule().start(clock, state.queues());
         scheduleExpiry();
     }
 
     /** Stops the expiry schedule and refuses waiting requests when mastership ends. */
+    @Override
     public void stop(Refusal refusal) {
         state.schedule().clear();
         if (timer != null) {
@@ -133,15 +124,21 @@ public final class PopService {
     }
 
     /** Wakes the polls for a queue that has new messages. */
+    @Override
     public void arrived(long queue) {
         reader.arrived(queue);
+    }
+
+    @Override
+    public void applied() {
+        scheduleExpiry();
     }
 
     /**
      * Sets the timer for the earliest delivery expiry, unless it already fires in time. Called
      * after records are applied.
      */
-    public void scheduleExpiry() {
+    private void scheduleExpiry() {
         long delayNs = state.schedule().nextExpiryDelayNs();
         if (delayNs < 0) {
             return;
@@ -158,6 +155,7 @@ public final class PopService {
     }
 
     /** Completes the long polls that have timed out. Called about once a second. */
+    @Override
     public void tick() {
         reader.expirePolls();
     }

@@ -4,6 +4,7 @@ import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskGuard;
@@ -26,7 +27,7 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /** Validates sends and writes their messages. Confined to the group's executor. */
-public final class SendWriter {
+public final class SendWriter implements GroupFeature {
 
     private static final int HELD_MAX = 1 << 16;
     private static final long HELD_BYTES_MAX = 64 << 20;
@@ -78,7 +79,8 @@ public final class SendWriter {
     }
 
     /** Writes queued sends while the pipeline has capacity. Called after a commit. */
-    public void writeHeld() {
+    @Override
+    public void applied() {
         while (!held.isEmpty() && !pipeline.isFull()) {
             write(takeHeld());
         }
@@ -89,7 +91,13 @@ public final class SendWriter {
         return held.removeFirst();
     }
 
-    public void refuseHeld(Refusal refusal) {
+    @Override
+    public void stop(Refusal refusal) {
+        refuseWaiting(refusal);
+    }
+
+    @Override
+    public void refuseWaiting(Refusal refusal) {
         while (!held.isEmpty()) {
             takeHeld().refused(refusal);
         }

@@ -30,6 +30,18 @@ public final class RetentionControl {
         dispatcher.post(() -> writer.release(positionMax, completion), completion::refused);
     }
 
+    /**
+     * Deletes the log before the given position, as far as trim holds and pending messages allow.
+     */
+    public void trim(long position, Completion completion) {
+        dispatcher.post(() -> writer.trim(position, completion), completion::refused);
+    }
+
+    /** Runs the retention check now instead of at its next periodic run. */
+    public void trimExpired(Completion completion) {
+        dispatcher.post(() -> writer.trimExpired(completion), completion::refused);
+    }
+
     /** Sets the usage of the fullest disk among the in-sync slaves. */
     public void reportSlaveDisk(DiskUsage usage) {
         dispatcher.post(() -> writer.slaveDisk(usage), refusal -> {});

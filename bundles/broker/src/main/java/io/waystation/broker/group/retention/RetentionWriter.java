@@ -3,9 +3,11 @@ package io.waystation.broker.group.retention;
 import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.JmsEntries;
 import io.waystation.broker.group.format.Names;
@@ -36,7 +38,7 @@ import java.util.function.Supplier;
  * checkpoints}, and reports unread messages before and after they are deleted. Used on the group's
  * executor.
  */
-public final class RetentionWriter {
+public final class RetentionWriter implements GroupFeature {
     /**
      * Pause after a trim for disk space. Segments are deleted gradually, so the disk usage drops
      * only later.
@@ -53,7 +55,10 @@ public final class RetentionWriter {
     /** Bytes of scheduled and half messages that one trim copies; more need further trims. */
     private static final long COPY_BYTES_MAX = 4 << 20;
 
+    private static final int TICKS_PER_CHECK = 10;
+
     private final Parts parts;
+    private final CommandDispatcher dispatcher;
     private final GroupStore store;
     private final BatchPipeline pipeline;
     private final NodeEnvironment environment;
@@ -71,6 +76,9 @@ public final class RetentionWriter {
     private long nextDiskTrimNs;
     private long nextExpiryScanNs;
     private int writesInFlight;
+    private int ticks;
+
+    /** Whether {@link #check} runs at the next tick instead of at its regular interval. */
     private boolean isUrgent;
 
     /** The parts of the group that retention works with. */
@@ -86,8 +94,10 @@ public final class RetentionWriter {
             Parts parts,
             GroupSetup setup,
             ReplicaLifecycle lifecycle,
-            NodeEnvironment environment) {
+            NodeEnvironment environment,
+            CommandDispatcher dispatcher) {
         this.parts = parts;
+        this.dispatcher = dispatcher;
         this.store = parts.store;
         this.pipeline = parts.pipeline;
         this.environment = environment;
@@ -112,12 +122,13 @@ public final class RetentionWriter {
         return unreadDeleted;
     }
 
-    /**
-     * Returns whether {@link #check} should run at the next tick instead of at its regular
-     * interval.
-     */
-    public boolean isUrgent() {
-        return isUrgent;
+    /** Runs {@link #check} on the master at its regular interval, or sooner if it is urgent. */
+    @Override
+    public void tick() {
+        ticks++;
+        if (ticks % TICKS_PER_CHECK == 0 || isUrgent) {
+            dispatcher.run(this::check, refusal -> {});
+        }
     }
 
     void slaveDisk(DiskUsage usage) {
@@ -125,6 +136,7 @@ public final class RetentionWriter {
     }
 
     /** Loads the last checkpoint and resets the timers when this node becomes master. */
+    @Override
     public void start() {
         slaveDisk = DiskUsage.UNLIMITED;
         long lastTimeMs = parts.state.lastTimeMs();
@@ -141,7 +153,7 @@ public final class RetentionWriter {
     }
 
     /** Updates the alarms, and writes a trim and a checkpoint if they are due. */
-    public void check() {
+    void check() {
         RetentionLimits limits = limits();
         isUrgent = false;
         report.reportIfDue();
@@ -153,8 +165,14 @@ public final class RetentionWriter {
         }
     }
 
+    /** Runs {@link #check}, and completes when its writes are committed. */
+    void trimExpired(Completion completion) {
+        check();
+        pipeline.completeAfterCommit(completion);
+    }
+
     /** Trims the log to the given position, as far as the holds allow. */
-    public void trim(long position, Completion completion) {
+    void trim(long position, Completion completion) {
         boolean unused =
                 write(Math.min(position, store.status().appliedPosition()), Cause.OPERATOR, false);
         pipeline.completeAfterCommit(completion);

@@ -1,8 +1,8 @@
 package io.waystation.broker.jms.bridge;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.jms.JmsLog;
+import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
@@ -27,7 +27,7 @@ public final class Bridges {
     private static final long ALARM_MS = 5_000;
 
     private final QueueStore store;
-    private final GroupEngine engine;
+    private final JmsPorts ports;
     private final JmsLog log;
     private final Predicate<JmsFields> publish;
     private final Predicate<String> isInOtherGroup;
@@ -41,19 +41,19 @@ public final class Bridges {
      */
     public Bridges(
             QueueStore store,
-            GroupEngine engine,
+            JmsPorts ports,
             Predicate<JmsFields> publish,
             Predicate<String> isInOtherGroup) {
         this.store = store;
-        this.engine = engine;
-        this.log = engine.jmsLog();
+        this.ports = ports;
+        this.log = ports.log();
         this.publish = publish;
         this.isInOtherGroup = isInOtherGroup;
-        engine.trimHolds().setTrackedTopics(this::isLinked);
+        ports.trimHolds().setTrackedTopics(this::isLinked);
         for (Subscription subscription : store.catalog().subscriptionsFrom(0)) {
             if (subscription.spec().isBridge()) {
                 bridges.put(
-                        subscription.destination(), new Bridge(store, engine.view(), subscription));
+                        subscription.destination(), new Bridge(store, ports.view(), subscription));
             }
         }
     }
@@ -102,7 +102,7 @@ public final class Bridges {
                 Bridge bridge =
                         new Bridge(
                                 store,
-                                engine.view(),
+                                ports.view(),
                                 store.catalog()
                                         .subscribe(destination, SubscriptionSpec.bridge(topic)));
                 bridge.skipExisting();
@@ -126,7 +126,7 @@ public final class Bridges {
             bridges.putLast(bridge.subscription.destination(), bridge);
             String topic = bridge.topicName();
             if (isInOtherGroup.test(topic)) {
-                engine.alarms()
+                ports.alarms()
                         .ofMaster()
                         .raise(new ReplicaAlarm(ALARM, topic, 0, misplaced(topic)), ALARM_MS);
             }
@@ -148,6 +148,6 @@ public final class Bridges {
 
     private String misplaced(String topic) {
         return "Topic %s exists in other broker groups, where its messages cannot reach JMS. Run 'waystation topic spread %s --groups %s'."
-                .formatted(topic, topic, engine.setup().group());
+                .formatted(topic, topic, ports.setup().group());
     }
 }

@@ -4,6 +4,8 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.OffsetCommands;
+import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Sessions;
@@ -28,10 +30,18 @@ public final class OffsetResetProcessor {
     private static final long NONE = -1;
 
     private final BrokerContext context;
+    private final ResetLog resetLog;
+    private final OffsetCommands offsetCommands;
     private final Sessions sessions;
 
-    public OffsetResetProcessor(BrokerContext context, Sessions sessions) {
+    public OffsetResetProcessor(
+            BrokerContext context,
+            ResetLog resetLog,
+            OffsetCommands offsetCommands,
+            Sessions sessions) {
         this.context = context;
+        this.resetLog = resetLog;
+        this.offsetCommands = offsetCommands;
         this.sessions = sessions;
     }
 
@@ -60,17 +70,15 @@ public final class OffsetResetProcessor {
                             shown.put(new MessageQueue(topic.name(), context.group(), id), target);
                         }
                     }
-                    ResetDelivery delivery = new ResetDelivery(context, sessions, header);
+                    ResetDelivery delivery = new ResetDelivery(context, resetLog, sessions, header);
                     shown.forEach((queue, offset) -> delivery.add(topic, queue, offset));
                     Reset reset = new Reset(channel, request, delivery, shown);
                     if (delivery.survivesFailover()) {
-                        context.engine()
-                                .resets()
-                                .begin(
-                                        header.group(),
-                                        array(moved.keySet()),
-                                        array(moved.values()),
-                                        reset);
+                        resetLog.begin(
+                                header.group(),
+                                array(moved.keySet()),
+                                array(moved.values()),
+                                reset);
                     } else {
                         move(header.group(), moved, reset);
                     }
@@ -115,8 +123,8 @@ public final class OffsetResetProcessor {
     }
 
     private void move(String group, Map<Long, Long> moved, Completion completion) {
-        context.engine()
-                .updateOffsets(group, array(moved.keySet()), array(moved.values()), completion);
+        offsetCommands.updateOffsets(
+                group, array(moved.keySet()), array(moved.values()), completion);
     }
 
     private static long[] array(Collection<Long> numbers) {

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.admin;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.NodeId;
@@ -27,6 +28,7 @@ public final class ReplicationProcessor {
     private static final long MASTER_ID = 0;
 
     private final BrokerContext context;
+    private final MasterQueries masterQueries;
     private final SerialExecutor timers;
 
     /**
@@ -34,13 +36,15 @@ public final class ReplicationProcessor {
      *
      * @param timers the executor that schedules the second sample
      */
-    public ReplicationProcessor(BrokerContext context, SerialExecutor timers) {
+    public ReplicationProcessor(
+            BrokerContext context, MasterQueries masterQueries, SerialExecutor timers) {
         this.context = context;
+        this.masterQueries = masterQueries;
         this.timers = timers;
     }
 
     public void status(RemotingChannel channel, RemotingCommand request) {
-        GroupStatus before = context.engine().status();
+        GroupStatus before = context.replica().status();
         switch (before.role()) {
             case MASTER ->
                     followers(
@@ -76,19 +80,18 @@ public final class ReplicationProcessor {
             RemotingChannel channel,
             RemotingCommand request,
             Consumer<Map<NodeId, Long>> positions) {
-        context.engine()
-                .followers(
-                        new Reply<>() {
-                            @Override
-                            public void done(Map<NodeId, Long> result) {
-                                positions.accept(result);
-                            }
+        masterQueries.followers(
+                new Reply<>() {
+                    @Override
+                    public void done(Map<NodeId, Long> result) {
+                        positions.accept(result);
+                    }
 
-                            @Override
-                            public void refused(Refusal refusal) {
-                                channel.respond(Refusals.response(request, refusal));
-                            }
-                        });
+                    @Override
+                    public void refused(Refusal refusal) {
+                        channel.respond(Refusals.response(request, refusal));
+                    }
+                });
     }
 
     private static void respond(RemotingChannel channel, RemotingCommand request, byte[] body) {
@@ -96,7 +99,7 @@ public final class ReplicationProcessor {
     }
 
     private byte[] master(Map<NodeId, Long> earlier, Map<NodeId, Long> now) {
-        GroupStatus status = context.engine().status();
+        GroupStatus status = context.replica().status();
         return ReplicationStatus.encodeMaster(
                 status.appendedPosition(),
                 now.entrySet().stream()
@@ -114,7 +117,7 @@ public final class ReplicationProcessor {
     }
 
     private byte[] slave(long positionBefore) {
-        GroupStatus status = context.engine().status();
+        GroupStatus status = context.replica().status();
         return ReplicationStatus.encodeSlave(
                 replicas().stream()
                         .filter(replica -> replica.brokerId() == MASTER_ID)
@@ -140,6 +143,6 @@ public final class ReplicationProcessor {
     }
 
     private Collection<BrokerRoute> replicas() {
-        return context.routes().replicas(context.engine().setup().group());
+        return context.routes().replicas(context.setup().group());
     }
 }

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Member;
@@ -34,6 +35,7 @@ final class ResetDelivery {
     private static final long PULL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final BrokerContext context;
+    private final ResetLog resetLog;
     private final Sessions sessions;
     private final ResetOffsetRequestHeader header;
     private final List<Member> members;
@@ -41,8 +43,13 @@ final class ResetDelivery {
     private final boolean isBroadcasting;
     private final Map<MessageQueue, PendingReset> resets = new LinkedHashMap<>();
 
-    ResetDelivery(BrokerContext context, Sessions sessions, ResetOffsetRequestHeader header) {
+    ResetDelivery(
+            BrokerContext context,
+            ResetLog resetLog,
+            Sessions sessions,
+            ResetOffsetRequestHeader header) {
         this.context = context;
+        this.resetLog = resetLog;
         this.sessions = sessions;
         this.header = header;
         ConsumerSession session = sessions.consumers(header.group());
@@ -65,11 +72,7 @@ final class ResetDelivery {
                         members,
                         context.clock());
         if (survivesFailover()) {
-            reset.whenEnded(
-                    () ->
-                            context.engine()
-                                    .resets()
-                                    .end(header.group(), topic.queue(queue.queueId())));
+            reset.whenEnded(() -> resetLog.end(header.group(), topic.queue(queue.queueId())));
         }
         resets.put(queue, reset);
         sessions.resets().put(header.group(), topic.queue(queue.queueId()), reset);

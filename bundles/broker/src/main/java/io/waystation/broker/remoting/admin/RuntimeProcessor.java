@@ -1,9 +1,11 @@
 package io.waystation.broker.remoting.admin;
 
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.broker.group.state.StateDigest;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
@@ -35,10 +37,15 @@ public final class RuntimeProcessor {
     private static final int MS_PER_HOUR = 3_600_000;
 
     private final BrokerContext context;
+    private final GroupAlarms alarms;
+    private final RetentionControl retentionControl;
     private final long startedMs;
 
-    public RuntimeProcessor(BrokerContext context) {
+    public RuntimeProcessor(
+            BrokerContext context, GroupAlarms alarms, RetentionControl retentionControl) {
         this.context = context;
+        this.alarms = alarms;
+        this.retentionControl = retentionControl;
         startedMs = context.clock().wallMs();
     }
 
@@ -52,7 +59,7 @@ public final class RuntimeProcessor {
                     addStore(table);
                     addQueueMetrics(table);
                     addReplica(table);
-                    context.engine().alarms().list().forEach(alarm -> alarm.addTo(table));
+                    alarms.list().forEach(alarm -> alarm.addTo(table));
                     if (request.optionalBoolean("stateDigest", false)) {
                         addStateDigest(table);
                     }
@@ -99,15 +106,13 @@ public final class RuntimeProcessor {
 
     private void addStore(Map<String, String> table) {
         StoreStatus store = context.view().storeStatus();
-        DiskUsage disk = context.engine().setup().disk().get();
-        table.put("brokerActive", Boolean.toString(context.engine().isMaster()));
+        DiskUsage disk = context.setup().disk().get();
+        table.put("brokerActive", Boolean.toString(context.replica().isMaster()));
         table.put("brokerVersionDesc", "Waystation");
         table.put("brokerVersion", Integer.toString(RemotingCommand.VERSION));
         table.put("commitLogMinOffset", Long.toString(store.trimmedPosition()));
         table.put("commitLogMaxOffset", Long.toString(store.appliedPosition()));
-        table.put(
-                "waystation.unreadDeleted",
-                Long.toString(context.engine().retentionControl().unreadDeleted()));
+        table.put("waystation.unreadDeleted", Long.toString(retentionControl.unreadDeleted()));
         table.put("commitLogDirCapacity", capacity(disk));
         String used = Double.toString((double) (disk.total() - disk.usable()) / disk.total());
         table.put("commitLogDiskRatio", used);
@@ -144,21 +149,21 @@ public final class RuntimeProcessor {
             table.put(queue + "ThreadPoolQueueCapacity", "0");
             table.put(queue + "ThreadPoolQueueHeadWaitTimeMills", "0");
         }
-        table.put("waitingSendBytes", Long.toString(context.engine().status().waitingBytes()));
+        table.put("waitingSendBytes", Long.toString(context.replica().status().waitingBytes()));
     }
 
     /** Adds this replica's role, term and replication positions. The term is 0 if none is known. */
     private void addReplica(Map<String, String> table) {
-        GroupStatus status = context.engine().status();
+        GroupStatus status = context.replica().status();
         BrokerOptions options = context.options();
         NodeId master = status.master();
         table.put("waystation.latencyMs", Double.toString(context.traffic().latencyMs()));
         table.put("waystation.heapRatio", Double.toString(heapRatio()));
         table.put("waystation.zone", options.zone());
-        table.put("waystation.strategy", context.engine().strategy(options.strategy()));
+        table.put("waystation.strategy", context.replica().strategy(options.strategy()));
         table.put(
                 "waystation.minInSync", Integer.toString(options.replicas().options().minInSync()));
-        table.put("waystation.node", context.engine().setup().node().value());
+        table.put("waystation.node", context.setup().node().value());
         table.put("waystation.role", status.role().name().toLowerCase(Locale.ROOT));
         table.put("waystation.term", Long.toString(status.term().value()));
         table.put("waystation.master", master == null ? "" : master.value());
@@ -187,11 +192,11 @@ public final class RuntimeProcessor {
     }
 
     public void trim(RemotingChannel channel, RemotingCommand request) {
-        context.engine().trimExpired(Refusals.responder(channel, request));
+        retentionControl.trimExpired(Refusals.responder(channel, request));
     }
 
     public void config(RemotingChannel channel, RemotingCommand request) {
-        GroupSetup setup = context.engine().setup();
+        GroupSetup setup = context.setup();
         StringBuilder text = new StringBuilder();
         line(text, "brokerName", setup.group().value());
         line(text, "brokerClusterName", setup.cluster());
@@ -201,7 +206,7 @@ public final class RuntimeProcessor {
         line(text, "autoCreateTopicEnable", setup.topics().createsTopics());
         line(text, "autoCreateSubscriptionGroup", setup.topics().createsGroups());
         line(text, "defaultTopicQueueNums", setup.topics().queues());
-        line(text, "fileReservedTime", context.engine().retention().ageMsMax() / MS_PER_HOUR);
+        line(text, "fileReservedTime", context.replica().retention().ageMsMax() / MS_PER_HOUR);
         line(text, "diskMaxUsedSpaceRatio", setup.retention().diskPercent());
         line(text, "maxMessageSize", setup.topics().bodyBytesMax());
         line(text, "traceTopicEnable", true);

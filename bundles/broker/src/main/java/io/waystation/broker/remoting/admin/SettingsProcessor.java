@@ -6,6 +6,7 @@ import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.TopicCommands;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.CompletionBarrier;
@@ -40,9 +41,11 @@ public final class SettingsProcessor {
     private static final int LIST_MAX = 1_000;
 
     private final BrokerContext context;
+    private final TopicCommands topicCommands;
 
-    public SettingsProcessor(BrokerContext context) {
+    public SettingsProcessor(BrokerContext context, TopicCommands topicCommands) {
         this.context = context;
+        this.topicCommands = topicCommands;
     }
 
     public void putTopic(RemotingChannel channel, RemotingCommand request) {
@@ -60,7 +63,7 @@ public final class SettingsProcessor {
                         checkedPermissions(header.topic(), header.perm()) | attributes,
                         header.topicSysFlag(),
                         header.order());
-        context.engine().putTopic(topic, new TopicReply(Refusals.responder(channel, request)));
+        topicCommands.putTopic(topic, new TopicReply(Refusals.responder(channel, request)));
     }
 
     /**
@@ -71,7 +74,7 @@ public final class SettingsProcessor {
         List<TopicSettings> topics =
                 TopicConfig.decodeList(request.bodyBytes()).stream().map(this::settings).toList();
         Completion barrier = barrier(topics.size(), channel, request);
-        topics.forEach(topic -> context.engine().putTopic(topic, new TopicReply(barrier)));
+        topics.forEach(topic -> topicCommands.putTopic(topic, new TopicReply(barrier)));
     }
 
     private TopicSettings settings(TopicConfig config) {
@@ -111,7 +114,7 @@ public final class SettingsProcessor {
 
     public void deleteTopic(RemotingChannel channel, RemotingCommand request) {
         String topic = TopicRequestHeader.decode(request).topic();
-        context.engine().deleteTopic(topic, Refusals.responder(channel, request));
+        topicCommands.deleteTopic(topic, Refusals.responder(channel, request));
     }
 
     public void topic(RemotingChannel channel, RemotingCommand request) {
@@ -174,29 +177,25 @@ public final class SettingsProcessor {
         ConsumerGroupSettings before = context.view().group(config.groupName());
         ConsumerGroupSettings defaults =
                 before == null ? ConsumerGroupSettings.defaults(config.groupName()) : before;
-        context.engine()
-                .putGroup(
-                        new ConsumerGroupSettings(
-                                config.groupName(),
-                                config.consumeEnable(),
-                                config.consumeFromMinEnable(),
-                                config.consumeBroadcastEnable(),
-                                config.consumeMessageOrderly(),
-                                Math.max(1, config.retryQueueNums()),
-                                config.retryMaxTimes(),
-                                config.notifyConsumerIdsChangedEnable(),
-                                defaults.consumeTimeoutMinutes(),
-                                defaults.systemFlag()),
-                        completion);
+        topicCommands.putGroup(
+                new ConsumerGroupSettings(
+                        config.groupName(),
+                        config.consumeEnable(),
+                        config.consumeFromMinEnable(),
+                        config.consumeBroadcastEnable(),
+                        config.consumeMessageOrderly(),
+                        Math.max(1, config.retryQueueNums()),
+                        config.retryMaxTimes(),
+                        config.notifyConsumerIdsChangedEnable(),
+                        defaults.consumeTimeoutMinutes(),
+                        defaults.systemFlag()),
+                completion);
     }
 
     public void deleteGroup(RemotingChannel channel, RemotingCommand request) {
         DeleteGroupRequestHeader header = DeleteGroupRequestHeader.decode(request);
-        context.engine()
-                .deleteGroup(
-                        header.groupName(),
-                        header.cleanOffset(),
-                        Refusals.responder(channel, request));
+        topicCommands.deleteGroup(
+                header.groupName(), header.cleanOffset(), Refusals.responder(channel, request));
     }
 
     public void group(RemotingChannel channel, RemotingCommand request) {
@@ -207,20 +206,19 @@ public final class SettingsProcessor {
             channel.respond(groupResponse(request, name));
             return;
         }
-        context.engine()
-                .ensureGroup(
-                        name,
-                        new Completion() {
-                            @Override
-                            public void committed() {
-                                channel.respond(groupResponse(request, name));
-                            }
+        topicCommands.ensureGroup(
+                name,
+                new Completion() {
+                    @Override
+                    public void committed() {
+                        channel.respond(groupResponse(request, name));
+                    }
 
-                            @Override
-                            public void refused(Refusal refusal) {
-                                channel.respond(Refusals.response(request, refusal));
-                            }
-                        });
+                    @Override
+                    public void refused(Refusal refusal) {
+                        channel.respond(Refusals.response(request, refusal));
+                    }
+                });
     }
 
     private RemotingCommand groupResponse(RemotingCommand request, String name) {

@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.consume;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.RequestMode;
+import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Member;
@@ -32,10 +33,12 @@ import java.util.stream.IntStream;
  */
 public final class AssignmentProcessor {
     private final BrokerContext context;
+    private final PopCommands popCommands;
     private final Sessions sessions;
 
-    public AssignmentProcessor(BrokerContext context, Sessions sessions) {
+    public AssignmentProcessor(BrokerContext context, PopCommands popCommands, Sessions sessions) {
         this.context = context;
+        this.popCommands = popCommands;
         this.sessions = sessions;
     }
 
@@ -53,12 +56,9 @@ public final class AssignmentProcessor {
         }
         context.topic(body.topic());
         PopProcessor.checkNames(body.consumerGroup(), body.topic());
-        context.engine()
-                .pops()
-                .putRequestMode(
-                        new RequestMode(
-                                body.consumerGroup(), body.topic(), isPop, body.popShareQueueNum()),
-                        Refusals.responder(channel, request));
+        popCommands.putRequestMode(
+                new RequestMode(body.consumerGroup(), body.topic(), isPop, body.popShareQueueNum()),
+                Refusals.responder(channel, request));
     }
 
     public void query(RemotingChannel channel, RemotingCommand request) {

@@ -5,6 +5,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.metadata.LockCommands;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.ConsumerSession;
@@ -28,10 +29,12 @@ public final class LockProcessor {
     private static final int CLIENT_ID_CHARS_MAX = 1_024;
 
     private final BrokerContext context;
+    private final LockCommands lockCommands;
     private final Sessions sessions;
 
-    public LockProcessor(BrokerContext context, Sessions sessions) {
+    public LockProcessor(BrokerContext context, LockCommands lockCommands, Sessions sessions) {
         this.context = context;
+        this.lockCommands = lockCommands;
         this.sessions = sessions;
     }
 
@@ -44,31 +47,28 @@ public final class LockProcessor {
         Map<Long, MessageQueue> queues = known(body, TopicSettings::readQueues);
         if (session != null && !sessions.serves(channel, request, body.consumerGroup())) {
             queues.keySet().forEach(queue -> session.standby().markStandby(channel, queue));
-            context.engine()
-                    .unlock(
-                            body.consumerGroup(),
-                            body.clientId(),
-                            queueIds(queues),
-                            new NoLocks(channel, request));
+            lockCommands.unlock(
+                    body.consumerGroup(),
+                    body.clientId(),
+                    queueIds(queues),
+                    new NoLocks(channel, request));
             return;
         }
-        context.engine()
-                .lock(
-                        body.consumerGroup(),
-                        body.clientId(),
-                        queueIds(queues),
-                        new LockReply(channel, request, queues));
+        lockCommands.lock(
+                body.consumerGroup(),
+                body.clientId(),
+                queueIds(queues),
+                new LockReply(channel, request, queues));
     }
 
     public void unlock(RemotingChannel channel, RemotingCommand request) {
         LockBatchRequest body = decode(request);
         // Consumers also release the queues that a resize has removed.
-        context.engine()
-                .unlock(
-                        body.consumerGroup(),
-                        body.clientId(),
-                        queueIds(known(body, topic -> TopicSettings.QUEUES_MAX)),
-                        Refusals.responder(channel, request));
+        lockCommands.unlock(
+                body.consumerGroup(),
+                body.clientId(),
+                queueIds(known(body, topic -> TopicSettings.QUEUES_MAX)),
+                Refusals.responder(channel, request));
     }
 
     private static LockBatchRequest decode(RemotingCommand request) {

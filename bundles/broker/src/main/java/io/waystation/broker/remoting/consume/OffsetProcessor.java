@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.consume;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.group.pop.YoungQueues;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
@@ -29,13 +30,16 @@ public final class OffsetProcessor {
     private static final String OFFSET = "offset";
 
     private final BrokerContext context;
+    private final OffsetCommands offsetCommands;
     private final Sessions sessions;
     private final long appendedAtStart;
 
-    public OffsetProcessor(BrokerContext context, Sessions sessions) {
+    public OffsetProcessor(
+            BrokerContext context, OffsetCommands offsetCommands, Sessions sessions) {
         this.context = context;
+        this.offsetCommands = offsetCommands;
         this.sessions = sessions;
-        appendedAtStart = context.engine().status().appendedPosition();
+        appendedAtStart = context.replica().status().appendedPosition();
     }
 
     public void query(RemotingChannel channel, RemotingCommand request) {
@@ -82,7 +86,7 @@ public final class OffsetProcessor {
      * exist.
      */
     private boolean isUpToDate() {
-        GroupStatus status = context.engine().status();
+        GroupStatus status = context.replica().status();
         return status.role() == GroupStatus.Role.MASTER
                 || (status.master() != null
                         && status.inSync().contains(context.options().node())
@@ -125,7 +129,7 @@ public final class OffsetProcessor {
                     "the offset must not be negative, and the consumer group name must be valid");
         }
         long queue = topic.queue(header.queueId());
-        if (!context.engine().isMaster()) {
+        if (!context.replica().isMaster()) {
             // Reject the update now. If it were queued, it could run after an election whose offset
             // gap has not been checked here.
             channel.respond(
@@ -149,12 +153,11 @@ public final class OffsetProcessor {
             channel.respond(request.response(ResponseCode.SUCCESS));
             return;
         }
-        context.engine()
-                .updateOffsets(
-                        header.consumerGroup(),
-                        new long[] {queue},
-                        new long[] {header.commitOffset()},
-                        Refusals.responder(channel, request));
+        offsetCommands.updateOffsets(
+                header.consumerGroup(),
+                new long[] {queue},
+                new long[] {header.commitOffset()},
+                Refusals.responder(channel, request));
     }
 
     public void max(RemotingChannel channel, RemotingCommand request) {

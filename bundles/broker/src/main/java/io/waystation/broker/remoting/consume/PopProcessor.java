@@ -8,6 +8,7 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopCommand;
+import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.CompletionBarrier;
 import io.waystation.broker.remoting.Refusals;
@@ -50,11 +51,13 @@ public final class PopProcessor {
     private static final int ATTEMPT_ID_BYTES_MAX = 256;
 
     private final BrokerContext context;
+    private final PopCommands popCommands;
     private final Sessions sessions;
     private final StandbyPops standby;
 
-    public PopProcessor(BrokerContext context, Sessions sessions) {
+    public PopProcessor(BrokerContext context, PopCommands popCommands, Sessions sessions) {
         this.context = context;
+        this.popCommands = popCommands;
         this.sessions = sessions;
         standby = new StandbyPops(context.clock());
     }
@@ -109,7 +112,7 @@ public final class PopProcessor {
         if (pop.isStandby()) {
             standby.add(pop);
         } else {
-            context.engine().pops().pop(pop);
+            popCommands.pop(pop);
         }
     }
 
@@ -136,7 +139,7 @@ public final class PopProcessor {
                         true,
                         request.optionalBoolean("order", false),
                         Math.clamp(request.requiredLong("pollTime"), 0, WAIT_MS_MAX));
-        context.engine().pops().pop(new PendingNotification(channel, request, wanted));
+        popCommands.pop(new PendingNotification(channel, request, wanted));
     }
 
     /** Completes the standby requests that have timed out or whose zone is now being served. */
@@ -192,50 +195,46 @@ public final class PopProcessor {
     }
 
     private void acknowledge(String group, List<PopReceipt> receipts, Completion completion) {
-        context.engine()
-                .pops()
-                .acknowledge(
-                        group,
-                        receipts,
-                        new Reply<>() {
-                            @Override
-                            public void done(Integer settled) {
-                                completion.committed();
-                            }
+        popCommands.acknowledge(
+                group,
+                receipts,
+                new Reply<>() {
+                    @Override
+                    public void done(Integer settled) {
+                        completion.committed();
+                    }
 
-                            @Override
-                            public void refused(Refusal refusal) {
-                                completion.refused(refusal);
-                            }
-                        });
+                    @Override
+                    public void refused(Refusal refusal) {
+                        completion.refused(refusal);
+                    }
+                });
     }
 
     public void changeInvisible(RemotingChannel channel, RemotingCommand request) {
         AckRequestHeader header = AckRequestHeader.decode(request);
         PopCheck check = check(header);
         long invisibleMs = Math.clamp(header.invisibleMs(), 0, INVISIBLE_MS_MAX);
-        context.engine()
-                .pops()
-                .changeInvisible(
-                        receipt(header, check),
-                        invisibleMs,
-                        header.suspend(),
-                        new Reply<>() {
-                            @Override
-                            public void done(Long popTimeMs) {
-                                channel.respond(
-                                        PopResponseHeader.write(
-                                                request.response(ResponseCode.SUCCESS),
-                                                popTimeMs,
-                                                invisibleMs,
-                                                check.reviveQueue()));
-                            }
+        popCommands.changeInvisible(
+                receipt(header, check),
+                invisibleMs,
+                header.suspend(),
+                new Reply<>() {
+                    @Override
+                    public void done(Long popTimeMs) {
+                        channel.respond(
+                                PopResponseHeader.write(
+                                        request.response(ResponseCode.SUCCESS),
+                                        popTimeMs,
+                                        invisibleMs,
+                                        check.reviveQueue()));
+                    }
 
-                            @Override
-                            public void refused(Refusal refusal) {
-                                channel.respond(Refusals.response(request, refusal));
-                            }
-                        });
+                    @Override
+                    public void refused(Refusal refusal) {
+                        channel.respond(Refusals.response(request, refusal));
+                    }
+                });
     }
 
     private static PopCheck check(AckRequestHeader header) {

@@ -1,11 +1,13 @@
 package io.waystation.broker.remoting.consume;
 
+import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.PopReceipt;
+import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.limits.SetAside;
@@ -41,10 +43,14 @@ public final class PopRedelivery {
     private static final long ALARM_MS = 30_000;
 
     private final BrokerContext context;
+    private final GroupAlarms alarms;
+    private final PopCommands popCommands;
     private final RedeliveryQueue queue = new RedeliveryQueue();
 
-    public PopRedelivery(BrokerContext context) {
+    public PopRedelivery(BrokerContext context, GroupAlarms alarms, PopCommands popCommands) {
         this.context = context;
+        this.alarms = alarms;
+        this.popCommands = popCommands;
     }
 
     /**
@@ -62,7 +68,7 @@ public final class PopRedelivery {
 
     private void drain() {
         for (PopExpired next = queue.next(); next != null; next = queue.next()) {
-            if (context.engine().isMaster()) {
+            if (context.replica().isMaster()) {
                 redeliverOrReport(next);
             }
         }
@@ -78,7 +84,7 @@ public final class PopRedelivery {
     }
 
     private void report(String group, String cause) {
-        context.engine().alarms().ofMaster().raise(SetAside.popRetry(group, cause), ALARM_MS);
+        alarms.ofMaster().raise(SetAside.popRetry(group, cause), ALARM_MS);
     }
 
     private void redeliver(PopExpired expired) {
@@ -87,13 +93,11 @@ public final class PopRedelivery {
                 context.view().topicOf(receipt.queue()) == null ? null : read(receipt);
         if (stored == null) {
             // The message was trimmed, or its topic deleted.
-            context.engine()
-                    .pops()
-                    .acknowledge(receipt.group(), List.of(receipt), new DiscardReply());
+            popCommands.acknowledge(receipt.group(), List.of(receipt), new DiscardReply());
         } else {
             SendCommand retry = message(expired, stored);
             queue.started(receipt, stored.totalSize());
-            context.engine().pops().replace(receipt, retry);
+            popCommands.replace(receipt, retry);
         }
     }
 

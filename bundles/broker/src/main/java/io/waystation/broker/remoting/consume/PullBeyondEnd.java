@@ -2,6 +2,7 @@ package io.waystation.broker.remoting.consume;
 
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.remoting.BrokerContext;
 
 import java.util.function.LongConsumer;
@@ -15,11 +16,16 @@ import java.util.function.LongConsumer;
  * @param outOfRange redirects the pull to the given offset
  */
 record PullBeyondEnd(
-        BrokerContext context, Pull pull, long from, Runnable await, LongConsumer outOfRange)
+        BrokerContext context,
+        MasterQueries masterQueries,
+        Pull pull,
+        long from,
+        Runnable await,
+        LongConsumer outOfRange)
         implements Reply<Long> {
 
     void check() {
-        context.engine().control().proposedEnd(pull.queueKey(), this);
+        masterQueries.proposedEnd(pull.queueKey(), this);
     }
 
     @Override

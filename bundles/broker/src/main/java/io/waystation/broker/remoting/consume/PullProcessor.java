@@ -6,6 +6,8 @@ import io.waystation.broker.filter.MessageFilter;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.MasterQueries;
+import io.waystation.broker.group.metadata.OffsetCommands;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.consume.HeldPulls.Held;
@@ -62,6 +64,8 @@ public final class PullProcessor {
     private static final int INLINE_WAKEUPS_MAX = 8;
 
     private final BrokerContext context;
+    private final OffsetCommands offsetCommands;
+    private final MasterQueries masterQueries;
     private final Sessions sessions;
     private final MissedHeartbeats missed;
 
@@ -71,8 +75,14 @@ public final class PullProcessor {
     /** The pulls that are waiting because another zone's consumers are being served. */
     private final HeldPulls standby;
 
-    public PullProcessor(BrokerContext context, Sessions sessions) {
+    public PullProcessor(
+            BrokerContext context,
+            OffsetCommands offsetCommands,
+            MasterQueries masterQueries,
+            Sessions sessions) {
         this.context = context;
+        this.offsetCommands = offsetCommands;
+        this.masterQueries = masterQueries;
         this.sessions = sessions;
         missed = new MissedHeartbeats(sessions);
         held = new HeldPulls(context.clock());
@@ -269,9 +279,9 @@ public final class PullProcessor {
             PullRequestHeader header) {
         long queue = topic.queue(header.queueId());
         String group = header.consumerGroup();
-        if (context.engine().isMaster()
+        if (context.replica().isMaster()
                 && sessions.mayCommit(channel, request, group, queue, header.commitOffset())) {
-            context.engine().updateOffsetAsync(group, queue, header.commitOffset());
+            offsetCommands.updateOffsetAsync(group, queue, header.commitOffset());
         }
     }
 
@@ -342,7 +352,7 @@ public final class PullProcessor {
         Hole gap = queue.holeFrom(from);
         // A slave can be behind the replica that the consumer last read from, so wait instead of
         // reporting an invalid offset.
-        if (from == max || (from > max && !context.engine().isMaster())) {
+        if (from == max || (from > max && !context.replica().isMaster())) {
             await(pull, from);
         } else if (gap != null && from >= gap.start()) {
             // Clients resume immediately after this code, whereas PULL_OFFSET_MOVED would pause
@@ -353,6 +363,7 @@ public final class PullProcessor {
         } else if (from > max) {
             new PullBeyondEnd(
                             context,
+                            masterQueries,
                             pull,
                             from,
                             () -> await(pull, from),

@@ -5,6 +5,7 @@ import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.DeliveryTime;
@@ -33,9 +34,11 @@ public final class SendBackProcessor {
     private static final int FIRST_LEVEL = 3;
 
     private final BrokerContext context;
+    private final SendQueue sendQueue;
 
-    public SendBackProcessor(BrokerContext context) {
+    public SendBackProcessor(BrokerContext context, SendQueue sendQueue) {
         this.context = context;
+        this.sendQueue = sendQueue;
     }
 
     public void sendBack(RemotingChannel channel, RemotingCommand request) {
@@ -64,7 +67,7 @@ public final class SendBackProcessor {
                                     return true;
                                 });
         if (isFound && command[0] != null) {
-            context.engine().send(command[0]);
+            sendQueue.send(command[0]);
         } else {
             ClientCompatibility.fail(
                     channel,
@@ -117,7 +120,7 @@ public final class SendBackProcessor {
                         ? header.delayLevel()
                         : Math.clamp(
                                 (long) FIRST_LEVEL + stored.reconsumeTimes(), 1, Integer.MAX_VALUE);
-        return context.clock().wallMs() + context.engine().setup().pending().levelMs(level);
+        return context.clock().wallMs() + context.setup().pending().levelMs(level);
     }
 
     private int retriesMax(SendBackRequestHeader header) {

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.produce;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.KeyHash;
+import io.waystation.broker.group.pending.PendingCommands;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.wire.RemotingCommand;
@@ -15,9 +16,11 @@ import io.waystation.wire.net.RemotingChannel;
 /** Handles requests to recall scheduled messages before they are due. Runs on I/O threads. */
 public final class RecallProcessor {
     private final BrokerContext context;
+    private final PendingCommands pendingCommands;
 
-    public RecallProcessor(BrokerContext context) {
+    public RecallProcessor(BrokerContext context, PendingCommands pendingCommands) {
         this.context = context;
+        this.pendingCommands = pendingCommands;
     }
 
     public void recall(RemotingChannel channel, RemotingCommand request) {
@@ -29,12 +32,10 @@ public final class RecallProcessor {
                     ResponseCode.MESSAGE_ILLEGAL,
                     "the recall handle belongs to another topic or broker group");
         }
-        context.engine()
-                .pending()
-                .recall(
-                        handle.deliverAtMs(),
-                        KeyHash.of(handle.topic(), handle.uniqueKey()),
-                        new Recall(channel, request, handle));
+        pendingCommands.recall(
+                handle.deliverAtMs(),
+                KeyHash.of(handle.topic(), handle.uniqueKey()),
+                new Recall(channel, request, handle));
     }
 
     private record Recall(RemotingChannel channel, RemotingCommand request, RecallHandle handle)

@@ -1,8 +1,9 @@
 package io.waystation.broker.remoting.produce;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.spi.env.NodeClock;
@@ -54,7 +55,8 @@ public final class SendForwarder implements AutoCloseable {
 
     private final BrokerOptions options;
     private final RouteRegistry routes;
-    private final GroupEngine engine;
+    private final ReplicaView replica;
+    private final SiteGate site;
     private final NodeClock clock;
     private final SerialExecutor timers;
     private final MasterConnection connection;
@@ -81,13 +83,15 @@ public final class SendForwarder implements AutoCloseable {
     public SendForwarder(
             BrokerOptions options,
             RouteRegistry routes,
-            GroupEngine engine,
+            ReplicaView replica,
+            SiteGate site,
             NodeClock clock,
             SerialExecutor timers,
             RemotingClient client) {
         this.options = options;
         this.routes = routes;
-        this.engine = engine;
+        this.replica = replica;
+        this.site = site;
         this.clock = clock;
         this.timers = timers;
         connection = new MasterConnection(client);
@@ -95,7 +99,7 @@ public final class SendForwarder implements AutoCloseable {
 
     /** Returns whether this replica is the master and no handover is in progress. */
     boolean isServedHere() {
-        return engine.isMaster() && !engine.isHandingOver();
+        return replica.isMaster() && !replica.isHandingOver();
     }
 
     /**
@@ -106,7 +110,7 @@ public final class SendForwarder implements AutoCloseable {
      */
     boolean forward(RemotingChannel from, RemotingCommand request) {
         if (SendRequestHeader.FOR_MASTER.equals(request.remark())
-                || (others().findAny().isEmpty() && !engine.site().isStandby())
+                || (others().findAny().isEmpty() && !site.isStandby())
                 || bytes.get() > BYTES_MAX) {
             return false;
         }
@@ -128,12 +132,9 @@ public final class SendForwarder implements AutoCloseable {
                 others().filter(replica -> replica.brokerId() == BrokerOptions.Replicas.MASTER_ID)
                         .map(BrokerRoute::address)
                         .findFirst()
-                        .orElse(engine.site().fence().primaryAddress());
+                        .orElse(site.fence().primaryAddress());
         if (master.isEmpty()) {
-            String reason =
-                    engine.site().isStandby()
-                            ? engine.site().refusal()
-                            : "the group has no master now";
+            String reason = site.isStandby() ? site.refusal() : "the group has no master now";
             retryOrFail(send, refused(send, Reason.NOT_MASTER, reason));
             return;
         }

@@ -5,6 +5,8 @@ import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.broker.group.produce.SendQueue;
+import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.DeliveryTime;
@@ -47,16 +49,22 @@ public final class SendProcessor {
     private static final long LOCK_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final BrokerContext context;
+    private final SiteGate site;
+    private final SendQueue sendQueue;
     private final Sessions sessions;
     private final SendDeduplicator deduplicator;
     private final SendForwarder forwarder;
 
     public SendProcessor(
             BrokerContext context,
+            SiteGate site,
+            SendQueue sendQueue,
             Sessions sessions,
             SendDeduplicator deduplicator,
             SendForwarder forwarder) {
         this.context = context;
+        this.site = site;
+        this.sendQueue = sendQueue;
         this.sessions = sessions;
         this.deduplicator = deduplicator;
         this.forwarder = forwarder;
@@ -73,13 +81,13 @@ public final class SendProcessor {
             PendingSend pending = accept(channel, request, header);
             // Skip deduplication at a fenced site, because its log holds messages that the failover
             // has discarded.
-            if (context.engine().site().fence().readRefusal() == null
+            if (site.fence().readRefusal() == null
                     && deduplicator.respondIfDuplicate(
                             channel, request, header, pending::respondRefused)) {
                 return;
             }
             pending.retain();
-            context.engine().send(pending);
+            sendQueue.send(pending);
         } catch (WireException e) {
             channel.respond(
                     SendResponseHeader.writeRefused(
@@ -162,7 +170,7 @@ public final class SendProcessor {
     }
 
     private long deliverAtMs(PropertyScan scan) {
-        return DeliveryTime.of(scan, context.clock().wallMs(), context.engine().setup().pending());
+        return DeliveryTime.of(scan, context.clock().wallMs(), context.setup().pending());
     }
 
     private PendingSend.Origin origin(
@@ -213,7 +221,7 @@ public final class SendProcessor {
                 scan.hasReceipt()
                         ? new PropertiesWriter().load(sent).remove(PropertyName.POP_CK).view()
                         : sent;
-        PropertyLimit.check(properties, topic, context.engine().setup().cluster());
+        PropertyLimit.check(properties, topic, context.setup().cluster());
         long[] keys = scan.keyHashes(KeyHash.ofTopic(topic));
         return new MessageDraft(body, properties)
                 .checked(crc(body))

@@ -3,6 +3,7 @@ package io.waystation.broker.remoting.produce;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.pending.PendingCommands;
 import io.waystation.broker.group.pending.TransactionCheck;
 import io.waystation.broker.group.pending.TransactionEnd;
 import io.waystation.broker.remoting.BrokerContext;
@@ -32,10 +33,13 @@ public final class TransactionProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionProcessor.class);
 
     private final BrokerContext context;
+    private final PendingCommands pendingCommands;
     private final Sessions sessions;
 
-    public TransactionProcessor(BrokerContext context, Sessions sessions) {
+    public TransactionProcessor(
+            BrokerContext context, PendingCommands pendingCommands, Sessions sessions) {
         this.context = context;
+        this.pendingCommands = pendingCommands;
         this.sessions = sessions;
     }
 
@@ -55,16 +59,14 @@ public final class TransactionProcessor {
                     "invalid transaction outcome for the half message at "
                             + header.commitLogOffset());
         }
-        context.engine()
-                .pending()
-                .endTransaction(
-                        new TransactionEnd(
-                                header.commitLogOffset(),
-                                header.producerGroup(),
-                                outcome == SysFlag.TRANSACTION_COMMIT,
-                                header.fromTransactionCheck(),
-                                half -> identifies(header, half)),
-                        new End(channel, request, header.producerGroup()));
+        pendingCommands.endTransaction(
+                new TransactionEnd(
+                        header.commitLogOffset(),
+                        header.producerGroup(),
+                        outcome == SysFlag.TRANSACTION_COMMIT,
+                        header.fromTransactionCheck(),
+                        half -> identifies(header, half)),
+                new End(channel, request, header.producerGroup()));
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.waystation.broker.remoting.resend;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.MasterQueries;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
@@ -42,7 +42,7 @@ public final class SendDeduplicator {
     /** Bounds the work for a producer that sends every message with the same key. */
     private static final int CANDIDATES_MAX = 16;
 
-    private final GroupEngine engine;
+    private final MasterQueries masterQueries;
     private final GroupView view;
     private final HostAddress storeHost;
     private final NodeClock clock;
@@ -52,9 +52,10 @@ public final class SendDeduplicator {
 
     private record Location(int queueId, long offset) {}
 
-    public SendDeduplicator(GroupEngine engine, HostAddress storeHost, NodeClock clock) {
-        this.engine = engine;
-        this.view = engine.view();
+    public SendDeduplicator(
+            GroupView view, MasterQueries masterQueries, HostAddress storeHost, NodeClock clock) {
+        this.masterQueries = masterQueries;
+        this.view = view;
         this.storeHost = storeHost;
         this.clock = clock;
     }
@@ -81,16 +82,15 @@ public final class SendDeduplicator {
             return false;
         }
         request.retain();
-        engine.control()
-                .whenWritable(
-                        () -> {
-                            request.release();
-                            channel.respond(response);
-                        },
-                        refusal -> {
-                            refused.accept(refusal);
-                            request.release();
-                        });
+        masterQueries.whenWritable(
+                () -> {
+                    request.release();
+                    channel.respond(response);
+                },
+                refusal -> {
+                    refused.accept(refusal);
+                    request.release();
+                });
         return true;
     }
 

@@ -1,7 +1,8 @@
 package io.waystation.broker.remoting.session;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.env.NodeClock;
 
 import java.util.Collection;
@@ -14,7 +15,8 @@ import java.util.Map;
  * Confined to the group's executor.
  */
 public final class AddedQueues {
-    private final GroupEngine engine;
+    private final GroupView view;
+    private final ReplicaView replica;
     private final Sessions sessions;
     private final NodeClock clock;
 
@@ -24,13 +26,12 @@ public final class AddedQueues {
      */
     private final Map<Integer, Integer> knownQueues = new HashMap<>();
 
-    AddedQueues(GroupEngine engine, Sessions sessions, NodeClock clock) {
-        this.engine = engine;
+    AddedQueues(GroupView view, ReplicaView replica, Sessions sessions, NodeClock clock) {
+        this.view = view;
+        this.replica = replica;
         this.sessions = sessions;
         this.clock = clock;
-        engine.view()
-                .topics()
-                .forEach(topic -> knownQueues.put(topic.number(), topic.readQueues()));
+        view.topics().forEach(topic -> knownQueues.put(topic.number(), topic.readQueues()));
     }
 
     /**
@@ -42,7 +43,7 @@ public final class AddedQueues {
         for (TopicSettings topic : changed) {
             int known = knownQueues.getOrDefault(topic.number(), 0);
             knownQueues.put(topic.number(), Math.max(known, topic.readQueues()));
-            if (topic.readQueues() > known && engine.isMaster()) {
+            if (topic.readQueues() > known && replica.isMaster()) {
                 sessions.subscribers(topic.name()).forEach(group -> start(group, topic, known));
             }
         }
@@ -60,7 +61,7 @@ public final class AddedQueues {
         for (int id = firstAdded; id < topic.readQueues(); id++) {
             PendingReset reset =
                     new PendingReset(
-                            engine.view().queue(topic, id).minOffset(),
+                            view.queue(topic, id).minOffset(),
                             PendingReset.Scope.ADDED_QUEUE,
                             session.members(),
                             clock);

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.session;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.metadata.ResetLog;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.env.NodeClock;
 
 import org.jspecify.annotations.Nullable;
@@ -40,12 +40,12 @@ public final class PendingOffsetResets {
     }
 
     /** Continues the resets of earlier masters. Call it when mastership begins. */
-    public void inherit(GroupEngine engine, NodeClock clock) {
-        for (ResetLog.Reset stored : engine.resets().pending()) {
-            Runnable end = () -> engine.resets().end(stored.group(), stored.queue());
+    public void inherit(ResetLog resetLog, GroupView view, NodeClock clock) {
+        for (ResetLog.Reset stored : resetLog.pending()) {
+            Runnable end = () -> resetLog.end(stored.group(), stored.queue());
             // A different stored offset means that the reset was already applied, superseded or
             // refused.
-            if (engine.view().offset(stored.group(), stored.queue()) == stored.offset()) {
+            if (view.offset(stored.group(), stored.queue()) == stored.offset()) {
                 PendingReset reset = PendingReset.inherited(stored.offset(), clock);
                 reset.whenEnded(end);
                 resets.putIfAbsent(new Key(stored.group(), stored.queue()), reset);

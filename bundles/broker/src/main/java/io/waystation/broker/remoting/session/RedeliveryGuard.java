@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting.session;
 
-import io.waystation.broker.group.GroupEngine;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.store.QueueIndex;
@@ -34,7 +34,7 @@ public final class RedeliveryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(RedeliveryGuard.class);
     private static final int QUEUES_MAX = 100_000;
 
-    private final GroupEngine engine;
+    private final GroupView view;
     private final Sessions sessions;
     private final NodeClock clock;
     private final Map<Key, Backlog> backlogs = new ConcurrentHashMap<>();
@@ -56,8 +56,8 @@ public final class RedeliveryGuard {
         }
     }
 
-    RedeliveryGuard(GroupEngine engine, Sessions sessions, NodeClock clock) {
-        this.engine = engine;
+    RedeliveryGuard(GroupView view, Sessions sessions, NodeClock clock) {
+        this.view = view;
         this.sessions = sessions;
         this.clock = clock;
     }
@@ -124,7 +124,7 @@ public final class RedeliveryGuard {
         boolean isPush = isFromPush || (isMember && session != null && session.isPush());
         if (session != null && session.isBroadcasting()) {
             backlog.release();
-        } else if (isPush || (isMember && engine.view().offset(group, queue) >= 0)) {
+        } else if (isPush || (isMember && view.offset(group, queue) >= 0)) {
             redirect(group, queue, start(group, queue));
         } else if (session == null || isMember) {
             // The application manages its own offsets, so do not redirect it.
@@ -150,7 +150,7 @@ public final class RedeliveryGuard {
      * position and is not redirected.
      */
     public void queried(RemotingChannel channel, String group, long queue) {
-        Backlog backlog = engine.view().offset(group, queue) < 0 ? backlog(group, queue) : null;
+        Backlog backlog = view.offset(group, queue) < 0 ? backlog(group, queue) : null;
         if (backlog != null && sessions.member(channel, group) != null) {
             backlog.release();
         }
@@ -174,12 +174,12 @@ public final class RedeliveryGuard {
         // there.
         return position < backlog.gap.start()
                 && offset > position
-                && (offset < backlog.gap.end() || engine.view().offset(group, queue) >= 0)
+                && (offset < backlog.gap.end() || view.offset(group, queue) >= 0)
                 && offset > skipGap(queue, position);
     }
 
     private long skipGap(long queue, long offset) {
-        Hole gap = engine.view().queue(queue).holeFrom(offset);
+        Hole gap = view.queue(queue).holeFrom(offset);
         return gap != null && gap.start() <= offset ? gap.end() : offset;
     }
 
@@ -191,7 +191,7 @@ public final class RedeliveryGuard {
     }
 
     private long start(String group, long queue) {
-        return Math.max(engine.view().offset(group, queue), engine.view().queue(queue).minOffset());
+        return Math.max(view.offset(group, queue), view.queue(queue).minOffset());
     }
 
     /**
@@ -203,9 +203,9 @@ public final class RedeliveryGuard {
         if (known != null) {
             return known;
         }
-        QueueIndex index = engine.view().queue(queue);
+        QueueIndex index = view.queue(queue);
         Hole last = null;
-        for (Hole gap = index.holeFrom(Math.max(0, engine.view().offset(group, queue)));
+        for (Hole gap = index.holeFrom(Math.max(0, view.offset(group, queue)));
                 gap != null;
                 gap = index.holeFrom(gap.end())) {
             last = gap;

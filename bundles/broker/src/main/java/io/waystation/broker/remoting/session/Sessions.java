@@ -1,10 +1,12 @@
 package io.waystation.broker.remoting.session;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.metadata.TopicCommands;
+import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.RemotingCommand;
@@ -45,7 +47,8 @@ public final class Sessions {
     private static final int GROUPS_MAX = 100_000;
     private static final int ID_CHARS_MAX = 1_024;
 
-    private final GroupEngine engine;
+    private final GroupView view;
+    private final TopicCommands topicCommands;
     private final NodeClock clock;
     private final Map<String, ConsumerSession> consumers = new ConcurrentHashMap<>();
 
@@ -72,13 +75,19 @@ public final class Sessions {
     /** Marks a connection on which a close listener has been registered. */
     private record Watched() {}
 
-    public Sessions(GroupEngine engine, NodeClock clock, ZoneRule zones) {
-        this.engine = engine;
+    public Sessions(
+            GroupView view,
+            ReplicaView replica,
+            TopicCommands topicCommands,
+            NodeClock clock,
+            ZoneRule zones) {
+        this.view = view;
+        this.topicCommands = topicCommands;
         this.clock = clock;
         this.zones = zones;
         situation = zones.now();
-        addedQueues = new AddedQueues(engine, this, clock);
-        redelivery = new RedeliveryGuard(engine, this, clock);
+        addedQueues = new AddedQueues(view, replica, this, clock);
+        redelivery = new RedeliveryGuard(view, this, clock);
     }
 
     /** Processes a heartbeat. Called on the connection's I/O thread. */
@@ -189,11 +198,9 @@ public final class Sessions {
 
     private void register(Member member, ConsumerData consumer, boolean keepsSubscriptions) {
         String group = consumer.groupName();
-        boolean isKnown =
-                engine.view().group(group) != null
-                        && engine.view().topic(Names.retryTopic(group)) != null;
+        boolean isKnown = view.group(group) != null && view.topic(Names.retryTopic(group)) != null;
         if (!isKnown) {
-            engine.ensureGroup(group, new GroupCreation(group));
+            topicCommands.ensureGroup(group, new GroupCreation(group));
         }
         boolean[] isChanged = new boolean[1];
         consumers.compute(
@@ -248,7 +255,7 @@ public final class Sessions {
      */
     public void elected() {
         Map<String, Set<String>> known = new HashMap<>();
-        engine.view().groups().forEach(group -> known.put(group.name(), Set.of()));
+        view.groups().forEach(group -> known.put(group.name(), Set.of()));
         consumers.forEach(
                 (group, session) ->
                         known.computeIfPresent(
@@ -403,7 +410,7 @@ public final class Sessions {
     }
 
     private void notifyMembers(String group) {
-        ConsumerGroupSettings settings = engine.view().group(group);
+        ConsumerGroupSettings settings = view.group(group);
         ConsumerSession session = consumers.get(group);
         if (session == null || (settings != null && !settings.notifiesChanges())) {
             return;

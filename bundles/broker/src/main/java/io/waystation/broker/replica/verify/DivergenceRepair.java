@@ -1,6 +1,5 @@
 package io.waystation.broker.replica.verify;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.replica.Rebuilds;
 import io.waystation.broker.replica.verify.DigestMessage.Request;
 import io.waystation.broker.replica.verify.DigestMessage.Response;
@@ -42,7 +41,7 @@ final class DivergenceRepair {
     static final long NO_WRONG_FRAME = Long.MAX_VALUE;
 
     private final NodeId self;
-    private final GroupEngine engine;
+    private final VerifiedReplica local;
     private final MessageLog log;
     private final Quarantine quarantine;
     private final Rebuilds rebuilds;
@@ -60,15 +59,15 @@ final class DivergenceRepair {
     private volatile boolean isStopped;
 
     DivergenceRepair(
-            GroupEngine engine,
+            VerifiedReplica local,
             MessageLog log,
             long wrongIndex,
             Quarantine quarantine,
             Rebuilds rebuilds,
             PeerHealth health) {
         this.health = health;
-        this.self = engine.setup().node();
-        this.engine = engine;
+        this.self = local.setup().node();
+        this.local = local;
         this.log = log;
         this.quarantine = quarantine;
         this.rebuilds = rebuilds;
@@ -113,7 +112,7 @@ final class DivergenceRepair {
         rounds++;
         NodeId master = find(peers, Response::isFromMaster);
         if (!isStopped) {
-            engine.control()
+            local.control()
                     .withdraw(
                             find(peers, peer -> !peer.isDiverged()),
                             remaining(peers),
@@ -124,7 +123,7 @@ final class DivergenceRepair {
         } else if (isStopped && master != null && searchIndex == 0) {
             if (!isQuarantined) {
                 long from = Math.max(firstWrongIndex, log.bounds().firstIndex());
-                quarantine.keep(engine.status().term(), log.behind(from - 1));
+                quarantine.keep(local.view().status().term(), log.behind(from - 1));
                 isQuarantined = true;
             }
             rebuilds.rebuildStopped(master);

@@ -1,6 +1,5 @@
 package io.waystation.broker.replica.verify;
 
-import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.replica.Rebuilds;
 import io.waystation.broker.replica.scrub.ScrubTarget;
@@ -57,7 +56,7 @@ public final class ReplicaVerifier implements AutoCloseable {
 
     private static final int TASKS_MAX = 256;
 
-    private final GroupEngine engine;
+    private final VerifiedReplica local;
     private final GroupStore store;
     private final NodeTransport transport;
     private final Quarantine quarantine;
@@ -93,12 +92,12 @@ public final class ReplicaVerifier implements AutoCloseable {
      * verifier is closed.
      */
     public ReplicaVerifier(
-            GroupEngine engine,
+            VerifiedReplica local,
             GroupStore store,
             NodeTransport transport,
             NodeEnvironment environment,
             Repairs repairs) {
-        this.engine = engine;
+        this.local = local;
         this.store = store;
         this.transport = transport;
         quarantine = repairs.quarantine;
@@ -111,7 +110,7 @@ public final class ReplicaVerifier implements AutoCloseable {
         if (wrongIndex != null) {
             beginRepair(ByteBuffer.wrap(wrongIndex).getLong());
         }
-        GroupName group = engine.setup().group();
+        GroupName group = local.setup().group();
         executor = environment.executor("group-" + group + "-verifier", TASKS_MAX);
         channel = transport.open(channelName(group), new Listener());
         isOpen = true;
@@ -132,7 +131,7 @@ public final class ReplicaVerifier implements AutoCloseable {
         CatchUp wait = new CatchUp();
         executor.execute(
                 () -> {
-                    if (repair == null && !wait.poll(engine.status())) {
+                    if (repair == null && !wait.poll(local.view().status())) {
                         requestId++;
                         catchUps.add(wait);
                     }
@@ -172,7 +171,7 @@ public final class ReplicaVerifier implements AutoCloseable {
             repair.endRound();
             return;
         }
-        catchUps.removeIf(wait -> wait.poll(engine.status()));
+        catchUps.removeIf(wait -> wait.poll(local.view().status()));
         store.damage().ifPresent(this::actOnDamage);
         if (repair != null) {
             return;
@@ -190,11 +189,11 @@ public final class ReplicaVerifier implements AutoCloseable {
     }
 
     private void actOnDamage(StoreDamage found) {
-        GroupStatus own = engine.status();
-        int minInSync = defaults.with(engine.control().options()).minInSync();
+        GroupStatus own = local.view().status();
+        int minInSync = defaults.with(local.view().options()).minInSync();
         Set<NodeId> inSync = own.role() == GroupStatus.Role.MASTER ? own.inSync() : Set.of();
         switch (damage.endRound(inSync, minInSync, found.failedReads())) {
-            case DamagePolicy.HandOver step -> engine.control().handOverTo(step.successor());
+            case DamagePolicy.HandOver step -> local.control().handOverTo(step.successor());
             case DamagePolicy.Leave step -> startRepair(DivergenceRepair.NO_WRONG_FRAME);
             case DamagePolicy.Stay step -> {}
         }
@@ -202,14 +201,13 @@ public final class ReplicaVerifier implements AutoCloseable {
 
     private DivergenceRepair startRepair(long wrongIndex) {
         requestId++;
-        repair =
-                new DivergenceRepair(engine, store.log(), wrongIndex, quarantine, rebuilds, health);
+        repair = new DivergenceRepair(local, store.log(), wrongIndex, quarantine, rebuilds, health);
         return repair;
     }
 
     private void beginRepair(long wrongIndex) {
         startRepair(wrongIndex).endRound();
-        engine.alarms().raise(alarm(transport.self()));
+        local.alarms().raise(alarm(transport.self()));
     }
 
     private static ReplicaAlarm alarm(NodeId diverged) {
@@ -258,14 +256,14 @@ public final class ReplicaVerifier implements AutoCloseable {
 
     private void respond(NodeId peer, Request request) {
         health.reported(peer, request.state());
-        GroupStatus status = engine.status();
+        GroupStatus status = local.view().status();
         boolean isMaster = repair == null && status.role() == GroupStatus.Role.MASTER;
         if (request.state() == State.DISPUTED) {
             detector.dispute(request.throughIndex());
         } else if (request.state() == State.DIVERGED && isMaster) {
-            engine.alarms().raise(alarm(peer), ALARM_MS);
+            local.alarms().raise(alarm(peer), ALARM_MS);
         } else if (request.state() == State.DAMAGED && isMaster) {
-            engine.alarms()
+            local.alarms()
                     .raise(
                             ScrubTarget.alarm(
                                     peer,
@@ -295,7 +293,7 @@ public final class ReplicaVerifier implements AutoCloseable {
                 lastFailure = e.toString();
                 LOG.warn(
                         "Group {}: replica verification failed and will be retried: {}",
-                        engine.setup().group(),
+                        local.setup().group(),
                         e.getMessage());
             }
         }

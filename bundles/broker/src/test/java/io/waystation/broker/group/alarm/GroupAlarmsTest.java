@@ -35,7 +35,7 @@ final class GroupAlarmsTest {
         group.listener().onSlave(Term.NONE, null);
         group.executor.run();
         assertEquals(List.of("STATE", "STRATEGY"), kinds());
-        group.engine.detach();
+        group.engine.replication().detach();
         group.executor.run();
         assertEquals(List.of("STATE"), kinds());
         alarms.clear("STATE", "");

@@ -19,7 +19,9 @@ final class OffsetWriterTest {
         group.started();
         long[] queue = {5};
         for (int i = 1; i <= 10; i++) {
-            group.engine.updateOffsets("g", queue, new long[] {i}, group.completion("o" + i));
+            group.engine
+                    .offsets()
+                    .updateOffsets("g", queue, new long[] {i}, group.completion("o" + i));
         }
         group.executor.run();
         assertEquals(10, group.engine.view().offset("g", 5));
@@ -28,7 +30,7 @@ final class OffsetWriterTest {
         assertTrue(frame.payload().remaining() < 120, "ten updates are merged into one");
 
         group.drainEvents();
-        group.engine.updateOffsets("g", queue, new long[] {10}, group.completion("same"));
+        group.engine.offsets().updateOffsets("g", queue, new long[] {10}, group.completion("same"));
         group.executor.run();
         assertEquals(List.of("same done"), group.drainEvents());
         assertEquals(index, group.store.log().bounds().lastIndex());
@@ -39,8 +41,8 @@ final class OffsetWriterTest {
         group.started();
         long before = group.store.log().bounds().lastIndex();
         for (int i = 1; i <= 10; i++) {
-            group.engine.updateOffsetAsync("g", 5, i);
-            group.engine.updateOffsetAsync("h", 5, i);
+            group.engine.offsets().updateOffsetAsync("g", 5, i);
+            group.engine.offsets().updateOffsetAsync("h", 5, i);
             group.executor.run();
         }
         assertEquals(before, group.store.log().bounds().lastIndex());
@@ -53,12 +55,14 @@ final class OffsetWriterTest {
     @Test
     void earlierAsyncOffsetDoesNotOverwriteUpdate() {
         group.started();
-        group.engine.updateOffsetAsync("g", 5, 1);
-        group.engine.updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
+        group.engine.offsets().updateOffsetAsync("g", 5, 1);
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {5}, new long[] {7}, group.completion("o"));
         group.executor.run();
         group.advanceMs(100);
         assertEquals(7, group.engine.view().offset("g", 5));
-        group.engine.updateOffsetAsync("g", 5, 8);
+        group.engine.offsets().updateOffsetAsync("g", 5, 8);
         group.advanceMs(100);
         assertEquals(8, group.engine.view().offset("g", 5));
     }

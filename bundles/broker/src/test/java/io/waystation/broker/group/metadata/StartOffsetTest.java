@@ -59,13 +59,16 @@ final class StartOffsetTest extends PopFixture {
     @Test
     void pullConsumersOfATopicGetAnOffsetInAddedQueues() {
         sendToOneQueue("a");
-        group.engine.updateOffsets("g", new long[] {queue()}, new long[] {1}, group.completion(""));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {queue()}, new long[] {1}, group.completion(""));
         resize(2);
         assertEquals(Map.of(queue(), 1L, queue() + 1, 0L), group.engine.view().offsets("g"));
 
         group.send("T", 1, "b");
-        group.engine.updateOffsets(
-                "g", new long[] {queue() + 1}, new long[] {1}, group.completion(""));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {queue() + 1}, new long[] {1}, group.completion(""));
         resize(1);
         resize(2);
         assertEquals(1, group.engine.view().offset("g", queue() + 1), "an existing offset stays");
@@ -75,13 +78,17 @@ final class StartOffsetTest extends PopFixture {
     void addedQueuesFollowOffsetChangesThatAreNotCommittedYet() {
         sendToOneQueue("a");
         long[] queues = {queue()};
-        group.engine.updateOffsets("deleted", queues, new long[] {1}, group.completion(""));
+        group.engine
+                .offsets()
+                .updateOffsets("deleted", queues, new long[] {1}, group.completion(""));
         group.executor.run();
 
-        group.engine.deleteGroup("deleted", true, group.completion(""));
-        group.engine.updateOffsets("new", queues, new long[] {1}, group.completion(""));
-        group.engine.updateOffsetAsync("noted", queue(), 1);
-        group.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
+        group.engine.topics().deleteGroup("deleted", true, group.completion(""));
+        group.engine.offsets().updateOffsets("new", queues, new long[] {1}, group.completion(""));
+        group.engine.offsets().updateOffsetAsync("noted", queue(), 1);
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
         group.executor.run();
 
         assertEquals(Map.of(), group.engine.view().offsets("deleted"));
@@ -92,8 +99,9 @@ final class StartOffsetTest extends PopFixture {
     @Test
     void anOffsetInARemovedQueueStillMarksAConsumerOfTheTopic() {
         resize(4);
-        group.engine.updateOffsets(
-                "g", new long[] {queue() + 3}, new long[] {0}, group.completion(""));
+        group.engine
+                .offsets()
+                .updateOffsets("g", new long[] {queue() + 3}, new long[] {0}, group.completion(""));
         resize(1);
         resize(2);
         assertEquals(0, group.engine.view().offset("g", queue() + 1));
@@ -107,8 +115,10 @@ final class StartOffsetTest extends PopFixture {
 
     private void resize(int queues) {
         group.executor.run();
-        group.engine.putTopic(
-                new TopicSettings("T", 0, queues, queues, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(
+                        new TopicSettings("T", 0, queues, queues, 6, 0, false), group.topicReply());
         group.executor.run();
     }
 

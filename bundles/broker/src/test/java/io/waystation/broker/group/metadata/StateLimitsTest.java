@@ -30,9 +30,11 @@ final class StateLimitsTest {
 
     @Test
     void refusesNewConsumerGroups() {
-        fill(StateLimits.GROUPS_MAX, i -> group.engine.ensureGroup("g" + i, group.completion("")));
-        group.engine.ensureGroup("another", group.completion("new"));
-        group.engine.ensureGroup("g0", group.completion("old"));
+        fill(
+                StateLimits.GROUPS_MAX,
+                i -> group.engine.topics().ensureGroup("g" + i, group.completion("")));
+        group.engine.topics().ensureGroup("another", group.completion("new"));
+        group.engine.topics().ensureGroup("g0", group.completion("old"));
         group.executor.run();
         assertEquals(List.of("new refused INVALID", "old done"), group.drainEvents());
         assertAlarm("consumer groups");
@@ -45,18 +47,22 @@ final class StateLimitsTest {
         long[] queues = LongStream.range(0, 1_000).toArray();
         fill(
                 StateLimits.OFFSETS_MAX / queues.length,
-                i -> group.engine.updateOffsets("g" + i, queues, queues, group.completion("")));
+                i ->
+                        group.engine
+                                .offsets()
+                                .updateOffsets("g" + i, queues, queues, group.completion("")));
         assertEquals(List.of("commit refused INVALID"), commit("another"));
         assertEquals(List.of("commit done"), commit("g0"));
         assertAlarm("consumer offsets");
 
-        fill(1, i -> group.engine.deleteGroup("g0", true, group.completion("")));
+        fill(1, i -> group.engine.topics().deleteGroup("g0", true, group.completion("")));
         assertEquals(List.of("commit done"), commit("another"));
     }
 
     private List<String> commit(String name) {
-        group.engine.updateOffsets(
-                name, new long[] {0}, new long[] {7}, group.completion("commit"));
+        group.engine
+                .offsets()
+                .updateOffsets(name, new long[] {0}, new long[] {7}, group.completion("commit"));
         group.executor.run();
         return group.drainEvents();
     }

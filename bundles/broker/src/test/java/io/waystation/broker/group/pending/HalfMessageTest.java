@@ -272,7 +272,7 @@ final class HalfMessageTest {
         group.send("T", 0, "end");
         group.executor.run();
         long end = group.store.status().appliedPosition();
-        group.engine.trim(end, group.completion("trim"));
+        group.engine.retention().trim(end, group.completion("trim"));
         group.advanceMs(6_000);
         assertEquals(end, group.store.status().trimmedPosition());
         assertEquals(1, group.checks.size());
@@ -285,7 +285,7 @@ final class HalfMessageTest {
     @Test
     void aHalfMessageOfADeletedTopicCannotBeCommitted() {
         long position = half("a").position();
-        group.engine.deleteTopic("T", group.completion("delete"));
+        group.engine.topics().deleteTopic("T", group.completion("delete"));
         group.executor.run();
         group.drainEvents();
         end(position, true);

@@ -245,7 +245,7 @@ final class TimerTest {
     @Test
     void dropsScheduledMessagesOfDeletedTopic() {
         sendIn(1_000, "a");
-        group.engine.deleteTopic("T", group.completion("delete"));
+        group.engine.topics().deleteTopic("T", group.completion("delete"));
         group.advanceMs(5_000);
         assertEquals(List.of(), group.bodies("T", 1));
         assertNull(group.engine.view().topic("T"));
@@ -256,7 +256,9 @@ final class TimerTest {
     void deliversToExistingQueueAfterTopicShrinks() {
         group.send("T", 3, List.of(dueIn(1_000, "a")));
         group.executor.run();
-        group.engine.putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 2, 2, 6, 0, false), group.topicReply());
         group.executor.run();
         group.advanceMs(2_000);
         assertEquals(List.of("a"), group.bodies("T", 1));
@@ -281,7 +283,7 @@ final class TimerTest {
         group.send("T", 0, "end");
         group.executor.run();
         long end = group.store.status().appliedPosition();
-        group.engine.trim(end, group.completion("trim"));
+        group.engine.retention().trim(end, group.completion("trim"));
         group.executor.run();
         assertEquals(end, group.store.status().trimmedPosition());
         restart(group.store, group.environment.wallMs());
@@ -303,16 +305,16 @@ final class TimerTest {
         }
         group.drainEvents();
         long end = group.store.status().appliedPosition();
-        group.engine.trim(end, group.completion("trim"));
+        group.engine.retention().trim(end, group.completion("trim"));
         group.executor.run();
         assertEquals(
                 positions.get(2), group.store.status().trimmedPosition(), "two fit into 4 KiB");
-        group.engine.trim(end, group.completion("trim"));
+        group.engine.retention().trim(end, group.completion("trim"));
         group.executor.run();
         assertEquals(List.of("trim done", "trim held", "trim done"), group.drainEvents());
         group.advanceMs(10_000);
         assertEquals(4, group.bodies("T", 1).size());
-        group.engine.trim(end, group.completion("trim"));
+        group.engine.retention().trim(end, group.completion("trim"));
         group.executor.run();
         assertEquals(end, group.store.status().trimmedPosition());
         assertEquals(0, copies());

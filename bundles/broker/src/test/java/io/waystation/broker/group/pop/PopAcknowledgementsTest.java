@@ -156,7 +156,7 @@ final class PopAcknowledgementsTest extends PopFixture {
         group.executor.run();
         group.drainEvents();
         queueAcknowledgement(receipts.getLast());
-        group.engine.detach();
+        group.engine.replication().detach();
         group.executor.run();
         queueAcknowledgement(receipts.getLast());
         group.advanceMs(10);

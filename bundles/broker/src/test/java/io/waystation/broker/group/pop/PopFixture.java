@@ -41,7 +41,9 @@ public abstract class PopFixture {
     }
 
     public void sendToOneQueue(String... bodies) {
-        group.engine.putTopic(new TopicSettings("T", 0, 1, 1, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 1, 1, 6, 0, false), group.topicReply());
         group.send("T", 0, bodies);
         group.executor.run();
         group.drainEvents();
@@ -61,7 +63,7 @@ public abstract class PopFixture {
     }
 
     public void restart(MemoryGroupStore store) {
-        group.engine.detach();
+        group.engine.replication().detach();
         group.executor.run();
         long wallMs = group.environment.wallMs();
         group = new GroupFixture(store, true, GroupSetup.Retention.FOREVER);

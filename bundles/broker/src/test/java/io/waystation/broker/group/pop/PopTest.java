@@ -28,7 +28,9 @@ final class PopTest extends PopFixture {
 
     @Test
     void readsFromAllQueues() {
-        group.engine.putTopic(new TopicSettings("T", 0, 4, 4, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 4, 4, 6, 0, false), group.topicReply());
         for (int queue = 0; queue < 4; queue++) {
             group.send("T", queue, "m" + queue);
         }
@@ -122,7 +124,9 @@ final class PopTest extends PopFixture {
 
     @Test
     void skipsMessagesWithFilteredTags() {
-        group.engine.putTopic(new TopicSettings("T", 0, 1, 1, 6, 0, false), group.topicReply());
+        group.engine
+                .topics()
+                .putTopic(new TopicSettings("T", 0, 1, 1, 6, 0, false), group.topicReply());
         group.send("T", 0, List.of(GroupFixture.draft("a", "").tagged(7)));
         group.send("T", 0, List.of(GroupFixture.draft("b", "").tagged(8)));
         group.executor.run();
@@ -140,8 +144,10 @@ final class PopTest extends PopFixture {
     @Test
     void startsAtCommittedOffset() {
         sendToOneQueue("a", "b", "c");
-        group.engine.updateOffsets(
-                "g", new long[] {queue()}, new long[] {2}, group.completion("offset"));
+        group.engine
+                .offsets()
+                .updateOffsets(
+                        "g", new long[] {queue()}, new long[] {2}, group.completion("offset"));
         group.executor.run();
         assertEquals("got c", pop(32).outcome);
     }
@@ -151,8 +157,10 @@ final class PopTest extends PopFixture {
         sendToOneQueue("a", "b", "c");
         PopProbe before = pop(32);
         group.advanceMs(10);
-        group.engine.updateOffsets(
-                "g", new long[] {queue()}, new long[] {1}, group.completion("offset"));
+        group.engine
+                .offsets()
+                .updateOffsets(
+                        "g", new long[] {queue()}, new long[] {1}, group.completion("offset"));
         // This request runs before the new offset is committed, and must already start from it.
         PopProbe next = new PopProbe(PopProbe.unordered(1, INVISIBLE_MS, 0), group.events);
         group.engine.pops().pop(next);
@@ -200,7 +208,7 @@ final class PopTest extends PopFixture {
         sendToOneQueue("a");
         acknowledge(pop(1).receipts());
         PopProbe waiting = pop(PopProbe.unordered(1, INVISIBLE_MS, 60_000));
-        group.engine.detach();
+        group.engine.replication().detach();
         group.executor.run();
         assertEquals("refused NOT_MASTER", waiting.outcome);
         assertEquals("refused NOT_MASTER", pop(1).outcome);
@@ -303,9 +311,11 @@ final class PopTest extends PopFixture {
 
     @Test
     void orderedPopDeadLettersAfterMaximumRetries() {
-        group.engine.putGroup(
-                new ConsumerGroupSettings("g", true, true, true, true, 1, 1, true, 15, 0),
-                group.completion("group"));
+        group.engine
+                .topics()
+                .putGroup(
+                        new ConsumerGroupSettings("g", true, true, true, true, 1, 1, true, 15, 0),
+                        group.completion("group"));
         sendToOneQueue("a", "b");
         pop(PopProbe.ordered(1, INVISIBLE_MS));
         group.advanceMs(INVISIBLE_MS + 100);

@@ -55,7 +55,7 @@ final class DiskPressureTest extends PopFixture {
         assertEquals(1, remaining(topic));
         assertTrue(group.engine.alarms().list().getFirst().message().contains(topic));
 
-        group.engine.deleteTopic(topic, group.completion(""));
+        group.engine.topics().deleteTopic(topic, group.completion(""));
         fillTo(86);
         assertTrue(remaining("T") < 200);
     }
@@ -195,7 +195,7 @@ final class DiskPressureTest extends PopFixture {
         start(0, DEFAULT);
         send("T", 620);
         consume("slow", "T", 20);
-        group.engine.retentionControl().reportSlaveDisk(new DiskUsage(DISK_BYTES, 0));
+        group.engine.retention().reportSlaveDisk(new DiskUsage(DISK_BYTES, 0));
         fillTo(10);
         assertEquals(600, remaining("T"));
         assertEquals(List.of("slow"), subjects("DISK_PRESSURE"));
@@ -205,9 +205,7 @@ final class DiskPressureTest extends PopFixture {
     void anExplicitLimitAppliesOnlyToTheMastersDisk() {
         start(0, 85);
         send("T", 600);
-        group.engine
-                .retentionControl()
-                .reportSlaveDisk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * 14));
+        group.engine.retention().reportSlaveDisk(new DiskUsage(DISK_BYTES, DISK_BYTES / 100 * 14));
         fillTo(10);
         assertEquals(600, remaining("T"));
     }
@@ -218,14 +216,14 @@ final class DiskPressureTest extends PopFixture {
     }
 
     private void release(long position) {
-        group.engine.retentionControl().release(position, group.completion("release"));
+        group.engine.retention().release(position, group.completion("release"));
         group.executor.run();
     }
 
     private RetentionStatus status() {
         List<RetentionStatus> result = new ArrayList<>();
         group.engine
-                .retentionControl()
+                .retention()
                 .status(
                         new Reply<>() {
                             @Override
@@ -260,8 +258,13 @@ final class DiskPressureTest extends PopFixture {
 
     private void consume(String consumerGroup, String topic, long offset) {
         long queue = Objects.requireNonNull(group.engine.view().topic(topic)).queue(0);
-        group.engine.updateOffsets(
-                consumerGroup, new long[] {queue}, new long[] {offset}, group.completion(""));
+        group.engine
+                .offsets()
+                .updateOffsets(
+                        consumerGroup,
+                        new long[] {queue},
+                        new long[] {offset},
+                        group.completion(""));
         group.executor.run();
     }
 

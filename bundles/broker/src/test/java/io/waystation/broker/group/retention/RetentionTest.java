@@ -107,7 +107,9 @@ final class RetentionTest {
     void appliesControllerLimitsAndDefersAgeRetentionUntilKnown() {
         GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR);
         Controller controller = new Controller();
-        aging.engine.attach(new JoiningStrategy(), ReplicaPorts.ALONE.with(controller));
+        aging.engine
+                .replication()
+                .attach(new JoiningStrategy(), ReplicaPorts.ALONE.with(controller));
         aging.executor.run();
         aging.send("T", 0, "old");
         aging.executor.run();
@@ -124,11 +126,12 @@ final class RetentionTest {
         aging.send("T", 0, "young");
         aging.executor.run();
         controller.decide(3, Map.of(GroupOptions.RETENTION_BYTES, "1"));
-        assertEquals(new GroupSetup.Retention(3_600_000, 1, 100), aging.engine.retention());
+        assertEquals(
+                new GroupSetup.Retention(3_600_000, 1, 100), aging.engine.replica().retention());
         aging.advanceMs(20_000);
         assertEquals(List.of(), aging.bodies("T", 0));
         controller.decide(4, Map.of());
-        assertEquals(AN_HOUR, aging.engine.retention());
+        assertEquals(AN_HOUR, aging.engine.replica().retention());
     }
 
     @Test
@@ -141,7 +144,7 @@ final class RetentionTest {
         aging.executor.run();
         assertEquals(List.of("old"), aging.bodies("T", 0));
         aging.drainEvents();
-        aging.engine.trimExpired(aging.completion("trim"));
+        aging.engine.retention().trimExpired(aging.completion("trim"));
         aging.executor.run();
         assertEquals(List.of("trim done"), aging.drainEvents());
         assertEquals(List.of(), aging.bodies("T", 0));
@@ -155,7 +158,7 @@ final class RetentionTest {
         long held = aging.store.status().appliedPosition();
         aging.engine.trimHolds().put("a mirror", (wanted, isDiskPressure) -> held);
         aging.send("T", 0, "held");
-        aging.engine.trim(Long.MAX_VALUE, aging.completion("trim"));
+        aging.engine.retention().trim(Long.MAX_VALUE, aging.completion("trim"));
         aging.advanceMs(3_700_000);
         assertEquals(List.of("held"), aging.bodies("T", 0));
 

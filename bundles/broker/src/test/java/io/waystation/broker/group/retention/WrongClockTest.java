@@ -79,7 +79,7 @@ final class WrongClockTest {
     void aJumpWhileRunningPausesAgeRetention() {
         send(GroupFixture.draft("a", ""));
         group.environment.setWallMs(group.environment.wallMs() + FOUR_DAYS_MS);
-        group.engine.trimExpired(group.completion("trim"));
+        group.engine.retention().trimExpired(group.completion("trim"));
         group.advanceMs(60_000);
         assertEquals(List.of("a"), group.bodies("T", 0));
         assertTrue(isPaused());
@@ -100,7 +100,7 @@ final class WrongClockTest {
         restart(FOUR_DAYS_MS);
         send(GroupFixture.draft("new", ""));
         group.advanceMs(2_000);
-        group.engine.retentionControl().resume(group.completion("resume"));
+        group.engine.retention().resume(group.completion("resume"));
         group.executor.run();
         assertFalse(isPaused());
         restart(1_000);
@@ -120,10 +120,10 @@ final class WrongClockTest {
         run(HOUR_MS);
         assertEquals(List.of("a"), group.bodies("T", 0));
 
-        group.engine.retentionControl().resume(group.completion("resume"));
+        group.engine.retention().resume(group.completion("resume"));
         group.advanceMs(10_000);
         assertEquals(List.of(), group.bodies("T", 0));
-        assertEquals(1, group.engine.retentionControl().unreadDeleted());
+        assertEquals(1, group.engine.retention().unreadDeleted());
         assertNull(RetentionCheckpoint.read(group.store.state()));
     }
 
@@ -168,7 +168,7 @@ final class WrongClockTest {
     }
 
     private void restart(long laterMs) {
-        group.engine.detach();
+        group.engine.replication().detach();
         group.executor.run();
         long wallMs = group.environment.wallMs() + laterMs;
         group = new GroupFixture(group.store, true, RULES);

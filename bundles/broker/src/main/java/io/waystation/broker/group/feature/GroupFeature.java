@@ -1,0 +1,46 @@
+package io.waystation.broker.group.feature;
+
+import io.waystation.broker.group.command.Refusal;
+
+/**
+ * A part of a group that reacts to changes of mastership, to applied records or to the passing of
+ * time. A feature overrides only the methods that it needs. All are called on the group's executor
+ * and must not block.
+ */
+public interface GroupFeature {
+    /**
+     * Called when this node becomes master. The state is current, and the pipeline accepts entries.
+     */
+    default void start() {}
+
+    /**
+     * Called when mastership ends, after the pipeline has stopped. It may be called without a
+     * preceding {@link #start}, for example at a standby site.
+     *
+     * @param refusal the outcome for the commands that the feature still holds
+     */
+    default void stop(Refusal refusal) {}
+
+    /**
+     * Called when the master cannot commit for now, or is about to change its strategy. Commands
+     * that wait for space in the pipeline must be refused.
+     */
+    default void refuseWaiting(Refusal refusal) {}
+
+    /**
+     * Called in any role for each queue to which an applied record has added messages. This is on
+     * the send path, so it must be cheap.
+     */
+    default void arrived(long queue) {}
+
+    /**
+     * Called in any role after all newly committed records are applied. This is on the send path,
+     * so it must be cheap. An exception stops the group.
+     */
+    default void applied() {}
+
+    /**
+     * Called in any role about once a second. An exception skips the later features for this tick.
+     */
+    default void tick() {}
+}

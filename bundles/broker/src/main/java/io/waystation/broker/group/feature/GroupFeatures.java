@@ -1,0 +1,57 @@
+package io.waystation.broker.group.feature;
+
+import io.waystation.broker.group.command.Refusal;
+
+/**
+ * Calls several features in a fixed order, which is the same for every hook. The calls allocate
+ * nothing. Confined to the group's executor.
+ */
+public final class GroupFeatures implements GroupFeature {
+    private final GroupFeature[] features;
+
+    public GroupFeatures(GroupFeature... features) {
+        this.features = features.clone();
+    }
+
+    @Override
+    public void start() {
+        for (GroupFeature feature : features) {
+            feature.start();
+        }
+    }
+
+    @Override
+    public void stop(Refusal refusal) {
+        for (GroupFeature feature : features) {
+            feature.stop(refusal);
+        }
+    }
+
+    @Override
+    public void refuseWaiting(Refusal refusal) {
+        for (GroupFeature feature : features) {
+            feature.refuseWaiting(refusal);
+        }
+    }
+
+    @Override
+    public void arrived(long queue) {
+        for (GroupFeature feature : features) {
+            feature.arrived(queue);
+        }
+    }
+
+    @Override
+    public void applied() {
+        for (GroupFeature feature : features) {
+            feature.applied();
+        }
+    }
+
+    @Override
+    public void tick() {
+        for (GroupFeature feature : features) {
+            feature.tick();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.waystation.broker.group.jms;
+
+import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.broker.group.retention.TrimHolds;
+import io.waystation.broker.group.state.GroupView;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * The parts of a group that the JMS service uses.
+ *
+ * @param isClockSuspect whether the clock has jumped and is unconfirmed; call it on the master's
+ *     executor
+ */
+public record JmsPorts(
+        JmsLog log,
+        GroupSetup setup,
+        GroupView view,
+        ReplicaView replica,
+        GroupAlarms alarms,
+        TrimHolds trimHolds,
+        BooleanSupplier isClockSuspect) {}

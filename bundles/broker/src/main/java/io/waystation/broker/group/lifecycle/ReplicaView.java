@@ -1,0 +1,107 @@
+package io.waystation.broker.group.lifecycle;
+
+import io.waystation.broker.group.batch.BatchPipeline;
+import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.site.SiteGate;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.store.GroupStore;
+
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * A read-only view of this replica's role and progress. Thread-safe except for {@link #claim};
+ * never blocks.
+ */
+public final class ReplicaView {
+    private final ReplicaLifecycle lifecycle;
+    private final StrategyEpochs epochs;
+    private final SiteGate site;
+    private final GroupStore store;
+    private final BatchPipeline pipeline;
+    private final LongSupplier queuedBytes;
+
+    public ReplicaView(
+            ReplicaLifecycle lifecycle,
+            StrategyEpochs epochs,
+            SiteGate site,
+            GroupStore store,
+            BatchPipeline pipeline,
+            LongSupplier queuedBytes) {
+        this.lifecycle = lifecycle;
+        this.epochs = epochs;
+        this.site = site;
+        this.store = store;
+        this.pipeline = pipeline;
+        this.queuedBytes = queuedBytes;
+    }
+
+    /** Returns whether this node is master, at the site that may write. */
+    public boolean isMaster() {
+        return lifecycle.isMaster() && !site.isStandby();
+    }
+
+    /** Returns whether writes wait for a hand-over, so that the successor gets the whole log. */
+    public boolean isHandingOver() {
+        AttachedReplica attached = lifecycle.attached();
+        return attached != null && attached.decisions().isHandingOver();
+    }
+
+    public GroupStatus status() {
+        return new GroupStatus(
+                lifecycle.role(),
+                lifecycle.term(),
+                lifecycle.master(),
+                lifecycle.inSync(),
+                store.status().appliedPosition(),
+                store.log().bounds().endPosition(),
+                pipeline.uncommittedBatches(),
+                queuedBytes.getAsLong());
+    }
+
+    /**
+     * Returns the name of the strategy that writes the log.
+     *
+     * @param initial the group's initial strategy from the node's settings, returned if the
+     *     strategy has never changed
+     */
+    public String strategy(String initial) {
+        return epochs.current().isFirst() ? initial : epochs.current().strategy();
+    }
+
+    /** Returns the group's options in the configuration document; empty while they are unknown. */
+    public Map<String, String> options() {
+        AttachedReplica attached = lifecycle.attached();
+        Map<String, String> options = attached == null ? null : attached.decisions().options();
+        return options == null ? Map.of() : options;
+    }
+
+    /** Returns the effective retention policy. */
+    public GroupSetup.Retention retention() {
+        return lifecycle.retention();
+    }
+
+    /** Returns whether the controller has responded to this replica since its store was opened. */
+    public boolean hasReachedController() {
+        return lifecycle.hasReachedController();
+    }
+
+    /** Returns how certain this replica's mastership is. Call it on the group's executor. */
+    public MasterClaim claim(long nowNs) {
+        AttachedReplica attached = lifecycle.attached();
+        if (attached == null || !lifecycle.isMaster()) {
+            return MasterClaim.NONE;
+        }
+        long leaseNs = attached.decisions().leaseUntilNs(lifecycle.term());
+        if (attached.strategy().isSelfElected()
+                || (leaseNs != Long.MIN_VALUE && nowNs - leaseNs < 0)) {
+            return MasterClaim.CONFIRMED;
+        }
+        try {
+            attached.replica().checkWritable(lifecycle.term());
+            return MasterClaim.UNCONFIRMED;
+        } catch (WaystationException fenced) {
+            return MasterClaim.NONE;
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.waystation.broker.group.pending;
+
+import io.waystation.broker.group.command.Completion;
+import io.waystation.broker.group.format.KeyHash;
+
+/**
+ * The commands for scheduled and half messages. Thread-safe; a replica that is not master refuses
+ * them.
+ */
+public interface PendingCommands {
+    /**
+     * Cancels a scheduled message. Refused with {@code OVER} if no such message is pending.
+     *
+     * @param deliverAtMs the delivery time with which the message was sent
+     * @param firstKey the {@link KeyHash} of the message's first key
+     */
+    void recall(long deliverAtMs, long firstKey, Completion completion);
+
+    /** Commits or rolls back a transaction. Refused with {@code OVER} if it has already ended. */
+    void endTransaction(TransactionEnd end, Completion completion);
+}
