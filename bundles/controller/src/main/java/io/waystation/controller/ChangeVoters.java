@@ -10,9 +10,9 @@ import java.util.TreeMap;
  * A command that adds or removes one voter. Like {@link GroupCommand.Reaffirm}, it invalidates all
  * pending agreements to elections.
  *
- * <p>Before proposing it, the leader must have confirmed that a majority of the current voters has
- * known the current set for longer than a lease promise lasts, so that no lease still depends on an
- * earlier set.
+ * <p>No master lease may still depend on an earlier voter set when the leader proposes this
+ * command. The leader must therefore first confirm that a majority of the current voters has been
+ * using the current set for longer than the duration of a lease promise.
  *
  * @param expectedVersion the version of the voter set to replace
  * @param members the new voters, as in {@link VoterSet}

@@ -48,7 +48,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     /** The key that lists the nodes that should be controller voters, separated by {@code +}. */
     public static final String VOTERS = "controller.voters";
 
-    /** The value of a zone's networks key if no address belongs to the zone. */
+    /** The value stored under a zone's {@link #networksKey} if the zone has no client networks. */
     public static final String NO_NETWORKS = "none";
 
     private static final String GROUP = "group.";
@@ -63,8 +63,8 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     }
 
     /**
-     * The verdict on a command and the resulting document, which is unchanged unless the command
-     * was confirmed.
+     * The result of applying a command. The document is unchanged unless the status is {@link
+     * Verdict#CONFIRMED}.
      */
     record Result(Verdict verdict, Configuration configuration) {}
 
@@ -145,8 +145,8 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     }
 
     /**
-     * Returns how undesirable a node is as a group's master: 0 if there is no objection, 1 if the
-     * node is drained, and 2 if its replica is to be removed.
+     * Returns a node's penalty in master elections, which prefer the lowest penalty. It is 0 for an
+     * ordinary node, 1 if the node is drained, and 2 if its replica is to be removed.
      */
     public static int masterPenalty(Map<String, String> options, NodeId node) {
         List<NodeId> members = nodes(options, MEMBERS);

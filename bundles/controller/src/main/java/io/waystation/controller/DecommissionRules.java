@@ -11,10 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decommissions a node in three steps: add its replacements, remove its replicas and its voter once
- * all remaining ones have caught up, and delete it from the topology when nothing refers to it. The
- * steps only edit the desired members and voters; the controller leader then reconciles the actual
- * ones.
+ * The rules for decommissioning a node, which takes three steps. First, replacement replicas and a
+ * replacement voter are added. Second, the node's own replicas and voter are removed once the
+ * remaining ones have caught up. Third, the node is deleted from the topology when nothing refers
+ * to it any more.
+ *
+ * <p>These steps edit only the desired members and voters. The controller leader then changes the
+ * actual ones to match.
  */
 final class DecommissionRules {
     private DecommissionRules() {}
@@ -59,7 +62,8 @@ final class DecommissionRules {
         Set<NodeId> inUse = new TreeSet<>(state.voters().nodes());
         inUse.addAll(desiredVoters(state));
         for (GroupRecord group : state.groups().values()) {
-            // A self-electing group reports a member only after it has caught up.
+            // A self-electing group lists a replica as a member only after it has caught up, so
+            // membership is enough to show that the replica is ready.
             Predicate<NodeId> isReady =
                     group.isSelfElected() ? group.members()::contains : group::hasAllCommitted;
             shrink(draft, membersKey(group), group.desiredMembers(), isReady);

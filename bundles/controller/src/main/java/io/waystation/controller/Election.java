@@ -84,7 +84,7 @@ public record Election(
     }
 
     /**
-     * The number of voters that agreed to end the previous mastership.
+     * The number of voters that agreed to the election.
      *
      * @param total the total number of voters; 0 if no agreement was needed
      */

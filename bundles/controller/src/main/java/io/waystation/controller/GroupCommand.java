@@ -86,7 +86,8 @@ public sealed interface GroupCommand extends ControllerCommand {
      *
      * @param expectedVersion the group version that the master has applied
      * @param candidate the new master, which must be in sync
-     * @param end the master's log end when it released its lease; the candidate's log must reach it
+     * @param end the master's log end when it released its lease; the candidate must have
+     *     replicated the log up to this end
      */
     record HandOver(
             GroupName group,

@@ -52,16 +52,19 @@ public record GroupRecord(
         Era strategyEpoch,
         Reach reservedPositions) {
 
-    /** The degree to which the in-sync set can be trusted. */
+    /**
+     * Indicates how reliable the in-sync set is, which determines how the next master is elected.
+     */
     public enum Phase {
         /**
-         * The group is new to the controller. The election waits for all members, and the longest
-         * log wins.
+         * The group is new to the controller. The election waits for all members, and then elects
+         * the replica with the longest log.
          */
         ADOPTING,
         /**
          * No replica is known to have every committed entry. The election waits for the whole
-         * in-sync set, and the longest log wins in a new term generation.
+         * in-sync set, and then elects the replica with the longest log. The new term has a higher
+         * generation number, because entries may have been lost.
          */
         IN_DOUBT,
         /** Every in-sync replica whose data is complete has every committed entry. */
@@ -122,8 +125,9 @@ public record GroupRecord(
     }
 
     /**
-     * Returns the members that the configuration document sets, or else the current members. Node
-     * settings only seed a group, because nodes that join later have different settings.
+     * Returns the members listed in the configuration document, or the current members if it lists
+     * none. The node settings are used only to create a group, because nodes that join later have
+     * different settings.
      */
     public List<NodeId> desiredMembers() {
         List<NodeId> configured = Configuration.nodes(options, Configuration.MEMBERS);
@@ -131,8 +135,9 @@ public record GroupRecord(
     }
 
     /**
-     * Returns whether the replicas elect their master themselves. The first strategy epoch does not
-     * record this, so it is inferred: self-electing replicas never register.
+     * Returns whether the replicas elect their master themselves, without the controller. Only
+     * strategy epochs after the first store this flag. In the first epoch, a group without
+     * registrations counts as self-electing, because self-electing replicas never register.
      */
     public boolean isSelfElected() {
         return strategyEpoch.isFirst() ? registrations.isEmpty() : strategyEpoch.isSelfElected();
@@ -173,7 +178,10 @@ public record GroupRecord(
                                                 && masterPenalty(other) < masterPenalty(node));
     }
 
-    /** Returns how undesirable a node is as this group's master; 0 means no objection. */
+    /**
+     * Returns a node's penalty in this group's master elections, as defined by {@link
+     * Configuration#masterPenalty}. Lower is better, and 0 means no penalty.
+     */
     public int masterPenalty(NodeId node) {
         return Configuration.masterPenalty(options, node);
     }
@@ -193,8 +201,8 @@ public record GroupRecord(
     }
 
     /**
-     * Returns whether every replica that is in the in-sync set, or left it after possible data
-     * loss, has registered with its original data directory.
+     * Returns whether all replicas in {@link #inSync} and {@link #leftInDoubt} have registered with
+     * their original data directories.
      */
     public boolean haveAllReturned() {
         return Stream.concat(inSync.stream(), leftInDoubt.stream())
@@ -229,7 +237,10 @@ public record GroupRecord(
         return next.record();
     }
 
-    /** Returns a copy with a provisional in-sync set and the same version. */
+    /**
+     * Returns a copy with the given phase, in-sync set and {@link #leftInDoubt} replicas. The
+     * version is not incremented.
+     */
     public GroupRecord withProvisionalInSync(
             Phase newPhase, Set<NodeId> newInSync, Set<NodeId> newLeftInDoubt) {
         Draft next = new Draft(version);
@@ -240,8 +251,9 @@ public record GroupRecord(
     }
 
     /**
-     * Returns the next version with a settled in-sync set. The current data of the newly trusted
-     * replicas counts as complete from now on.
+     * Returns the next version of this record, with the given in-sync set and the phase {@link
+     * Phase#SETTLED}. From now on, the data of the replicas in {@code newlyTrusted} counts as
+     * {@linkplain Registration#isComplete complete}.
      */
     GroupRecord withInSync(Collection<NodeId> newInSync, Collection<NodeId> newlyTrusted) {
         Draft next = new Draft(version + 1);
@@ -284,10 +296,10 @@ public record GroupRecord(
     }
 
     /**
-     * Returns the next version in a new strategy epoch. It has no master, and replicas must
-     * register again to take part in a controller election.
+     * Returns the next version of this record, which starts a new strategy epoch. The group then
+     * has no master, and its replicas must register again before the controller can elect one.
      *
-     * @param holders the replicas that have the whole log, any of which could continue alone
+     * @param holders the replicas that have the whole log; they form the new in-sync set
      */
     public GroupRecord withStrategyEpoch(Era newEpoch, Set<NodeId> holders) {
         Draft next = new Draft(version + 1);

@@ -33,8 +33,8 @@ import java.util.TreeSet;
 final class GroupRules {
 
     /**
-     * The verdict on a command and the resulting group, which is unchanged unless the command was
-     * confirmed.
+     * The result of applying a command. The group is unchanged unless the status is {@link
+     * Verdict#CONFIRMED}.
      */
     record Result(Verdict verdict, GroupRecord group) {}
 
@@ -72,8 +72,8 @@ final class GroupRules {
         if (members.equals(group.members())) {
             return new Result(Verdict.ALREADY_APPLIED, group);
         }
-        // In a self-electing group, the replication strategy decides which members can be removed
-        // safely.
+        // Skip the in-sync checks for a self-electing group, because its replication strategy
+        // decides which members can be removed safely.
         boolean isSelfElected = group.isSelfElected();
         Set<NodeId> remaining = new TreeSet<>(isSelfElected ? members : group.inSync());
         remaining.retainAll(members);
@@ -204,9 +204,10 @@ final class GroupRules {
     }
 
     /**
-     * Ends the current strategy epoch; a request for an earlier epoch is stale. If the controller
-     * elects the master, a matching version proves that no other master was elected and that the
-     * whole in-sync set has the log end.
+     * Starts a new strategy epoch. A request made in an earlier epoch is rejected as stale. If the
+     * controller elects the group's master, the request must also carry the current group version.
+     * That proves that no other master has been elected, and that every in-sync replica has the
+     * whole log.
      */
     private static Result changeStrategy(GroupRecord group, ChangeStrategy command) {
         NextEra next = command.next();
@@ -229,8 +230,9 @@ final class GroupRules {
     }
 
     /**
-     * Creates the next strategy epoch. Replicas that lack the log end can be initial members only
-     * if a majority of the initial members has it, because that majority determines the log.
+     * Creates the next strategy epoch. All registered replicas become its initial members if a
+     * majority of them has the whole log. Otherwise only the replicas that have the whole log do,
+     * because a majority of the initial members determines the log's content.
      */
     private static Era nextEpoch(GroupRecord group, NextEra next, Set<NodeId> holders) {
         Term last = later(next.term(), group.term());

@@ -41,8 +41,8 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     }
 
     /**
-     * The verdict on a command and the resulting content, which is unchanged unless the command was
-     * confirmed.
+     * The result of applying a command. The content is unchanged unless the status is {@link
+     * Verdict#CONFIRMED}.
      */
     public record Result(Verdict verdict, KeyValues keyValues) {}
 
@@ -80,8 +80,8 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     }
 
     /**
-     * Returns whether a command was applied, or empty while it is undecided. A command that is
-     * older than the retained request ids counts as not applied.
+     * Returns whether a command was applied, or empty if that is not known yet. If the command is
+     * so old that its request id would no longer be retained, it is reported as not applied.
      */
     public Optional<Boolean> outcome(ChangeKeyValues command) {
         long revisionsSince = revision - command.expectedRevision();

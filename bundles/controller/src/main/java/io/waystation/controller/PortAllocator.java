@@ -18,7 +18,7 @@ import java.util.Optional;
  * advertised host share their ports. Stateless.
  */
 public final class PortAllocator {
-    /** The distance of the VIP port below a group's port. */
+    /** The value to subtract from a group's port to get its RocketMQ VIP channel port. */
     public static final int VIP_DISTANCE = 2;
 
     private static final int STEP = 10;

@@ -10,15 +10,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * Computes the reserved position limit up to which a master may write. The controller raises the
- * limit when half of the headroom is used, so that a master never waits for it. Every position that
- * a lost master can have exposed is below the limit, and the log continues above it after an
- * unclean election.
+ * Computes the reserved position limit, which is the log position up to which a master may write.
+ * The controller raises the limit when half of the headroom is used, so that the master never has
+ * to wait for an extension.
+ *
+ * <p>Any position that a failed master has exposed to clients is below the limit. After an unclean
+ * election the log continues above the limit, so that no position is reused.
  */
 public final class PositionLimits {
     /**
-     * The distance of the limit from the log end, in bytes: enough for half an hour without any
-     * voter.
+     * How far the limit is set beyond the log end, in bytes. It lets a master write for half an
+     * hour while no voter is available to raise the limit.
      */
     public static final long HEADROOM = 64L << 30;
 
@@ -35,8 +37,9 @@ public final class PositionLimits {
         long limit = isKnown ? before.limit() : 0;
         long start = before.start();
         if (isLossy) {
-            // A controller that has lost its state does not know the previous limit, so it skips a
-            // full headroom.
+            // Continue above every position that the previous master may have used. If the
+            // controller has lost its state, the previous limit is unknown, so skip {@code
+            // HEADROOM} bytes beyond the longest log.
             start = isKnown ? Math.max(limit, longest + 1) : longest + HEADROOM;
         }
         return new Reach(start, Math.max(limit, Math.max(start, longest) + HEADROOM));
@@ -54,7 +57,8 @@ public final class PositionLimits {
         LogEnd end = master == null ? null : ends.get(master);
         long limit = group.reservedPositions().limit();
         if (end != null && end.position() >= limit) {
-            // The log has continued after the offset gap of a site failover.
+            // A site failover has left an offset gap that moved the log end past the limit, so
+            // compute the new limit from the log end.
             return new ExtendPositionLimit(group.group(), end.position() + HEADROOM);
         }
         boolean isDue =

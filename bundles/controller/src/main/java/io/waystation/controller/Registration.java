@@ -26,8 +26,8 @@ public record Registration(
     }
 
     /**
-     * Adapts a first registration to a strategy epoch: a replica whose log ends before the epoch's
-     * start has lost its tail.
+     * Returns a copy that is marked as missing its log tail if the reported log ends before the
+     * start of the given strategy epoch. Used for a replica's first registration.
      */
     Registration inEpoch(Era epoch) {
         boolean lacksStart = report.end().compareTo(epoch.start()) < 0;
@@ -35,7 +35,8 @@ public record Registration(
     }
 
     /**
-     * Returns the registration for the next incarnation of a replica whose data counts as in sync.
+     * Returns the registration for the next start of a replica that was in sync. The result records
+     * whether the replica has changed its data directory or may have lost its log tail.
      */
     Registration next(long newNumber, long newIncarnation, ReplicaReport newReport) {
         ReplicaIdentity identity = newReport.identity();

@@ -18,8 +18,8 @@ public sealed interface TopologyChange {
     /**
      * Registers a node or updates its description.
      *
-     * @param seeds the groups in the node's settings, in their order; only those that the topology
-     *     does not define yet are adopted
+     * @param seeds the groups listed in the node's settings, in that order; those that the topology
+     *     does not define yet are added to it
      */
     record RegisterNode(String clusterId, NodeInfo node, List<GroupDefinition> seeds)
             implements TopologyChange {}
@@ -41,14 +41,18 @@ public sealed interface TopologyChange {
     /** Makes a group refuse new messages, or accept them again. */
     record SetDraining(GroupName group, boolean isDraining) implements TopologyChange {}
 
-    /** Deletes a draining group. The caller has checked what it still stores. */
+    /**
+     * Deletes a draining group. The caller must first check the messages that the group still
+     * stores.
+     */
     record DeleteGroup(GroupName group) implements TopologyChange {}
 
     /**
      * Starts decommissioning a node.
      *
-     * @param replacements the node that receives a new replica, for each group that gets one
-     * @param voter the node that takes over its vote, if any
+     * @param replacements for each group that needs a replacement replica, the node that will host
+     *     it
+     * @param voter the node that replaces it as a voter, or null
      */
     record Decommission(NodeId node, Map<GroupName, NodeId> replacements, @Nullable NodeId voter)
             implements TopologyChange {}

@@ -38,7 +38,10 @@ final class TopologyDraft {
         merge(before.topology());
     }
 
-    /** Adds a topology, whose entries take precedence. */
+    /**
+     * Merges a topology into this draft. Its entries replace the draft's entries with the same
+     * name.
+     */
     void merge(Topology topology) {
         revision = topology.revision();
         clusterId = topology.clusterId();

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies topology changes. Deterministic: every voter, and every preview, gets the same result.
+ * Applies topology changes. The rules are deterministic, so every voter gets the same result, and
+ * so does a dry run.
  */
 public final class TopologyRules {
     /** The maximum number of broker groups. */
@@ -98,8 +99,8 @@ public final class TopologyRules {
     }
 
     /**
-     * Restores a node's copy if it is ahead of the committed topology, which happens only after the
-     * controller has lost its data.
+     * Restores the topology from a node's copy if the copy has a higher revision than the committed
+     * topology. That happens only after the controller has lost its data.
      */
     private static void restore(TopologyDraft draft, Topology copy) {
         Topology current = draft.before.topology();

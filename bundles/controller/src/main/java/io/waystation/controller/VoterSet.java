@@ -9,19 +9,22 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The voters whose lease promises count. A majority of them grants a master's lease, and a majority
- * must agree to an election. Consecutive sets differ in one member, so their majorities always
- * intersect. Immutable.
+ * The controller nodes that vote on master leases and elections. A majority of them grants a
+ * master's lease, and a majority must agree to an election. Consecutive sets differ in one member,
+ * so their majorities always intersect. Immutable.
  *
  * @param version increases with each change; 0 before the first set
  * @param members each node's member number in the controller's Raft group. A node that has lost its
- *     disk has lost its promises too, and rejoins under a new number
+ *     disk has also lost the record of its promises, so it rejoins under a new number
  */
 public record VoterSet(long version, Map<NodeId, Integer> members) {
     /** The empty set that precedes the first one. No lease can be granted under it. */
     public static final VoterSet NONE = new VoterSet(0, Map.of());
 
-    /** The low bits of a version count ordinary changes; the high bits identify a recovery. */
+    /**
+     * The number of low bits of a version that count ordinary changes. The remaining high bits hold
+     * the {@linkplain #recovery recovery id}.
+     */
     public static final int RECOVERY_SHIFT = 20;
 
     public VoterSet {
@@ -29,8 +32,9 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
     }
 
     /**
-     * Identifies the last {@code cluster recover} that this set descends from; 0 if there was none.
-     * A voter yields to a leader with a higher number.
+     * Returns the id of the last {@code cluster recover} operation in this set's history, or 0 if
+     * there was none. If a leader has a higher id than a voter, the voter replaces its own state
+     * with the leader's.
      */
     public long recovery() {
         return version >>> RECOVERY_SHIFT;
@@ -54,8 +58,8 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
     }
 
     /**
-     * Returns the members after one step towards the desired ones. Only the first set is adopted in
-     * a single step.
+     * Returns the members after adding or removing one voter to get closer to the desired members.
+     * If no voter set exists yet, returns the desired members directly.
      */
     public Map<NodeId, Integer> towards(Map<NodeId, Integer> desired) {
         if (version == 0) {

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param leader the controller leader, which supplied the snapshot
  * @param replicas the replicas that the leader can currently reach
- * @param lastReports the last report of each replica that any of the responding voters knows
+ * @param lastReports the last report of each replica, merged from all voters that responded
  */
 public record ControllerView(
         NodeId leader,

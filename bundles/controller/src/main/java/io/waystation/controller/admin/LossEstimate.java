@@ -22,15 +22,16 @@ public record LossEstimate(long bytesReported, long bytesMax) {
      * replica.
      *
      * @param lastReports the replica reports from a majority of the voters
-     * @param committed the position up to which the candidate knows its log to be committed
+     * @param committed the committed log position that the candidate has recorded
      */
     public static LossEstimate of(
             GroupRecord group,
             List<LastReplicaReport> lastReports,
             ReplicaView candidate,
             long committed) {
-        // A candidate that missed an unclean election may have entries that were abandoned in that
-        // election.
+        // If the candidate missed an unclean election, its log may contain entries that this
+        // election discarded. Its committed position is then unreliable, so the estimate starts
+        // from 0.
         boolean isCurrentGeneration =
                 candidate.end().term().generation() >= group.term().generation();
         long common = isCurrentGeneration ? committed : 0;
@@ -49,7 +50,7 @@ public record LossEstimate(long bytesReported, long bytesMax) {
                 reported - common, isKnown ? Math.max(reported, limit) - common : Long.MAX_VALUE);
     }
 
-    /** Returns the maximum number of messages in the bytes that were last reported. */
+    /** Returns an upper bound on the number of messages in {@link #bytesReported}. */
     public long messagesReported() {
         return bytesReported / MESSAGE_BYTES_MIN;
     }

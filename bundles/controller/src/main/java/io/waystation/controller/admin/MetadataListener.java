@@ -3,8 +3,9 @@ package io.waystation.controller.admin;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Follows the controller's state on one node. Calls to one listener never overlap, and may block
- * without delaying other listeners. They must not call the listener's own subscription.
+ * Receives snapshots of the controller's state on one node. Calls to one listener never overlap,
+ * and may block without delaying other listeners. A callback must not call methods of the
+ * listener's own subscription.
  */
 @ConsumerType
 @FunctionalInterface

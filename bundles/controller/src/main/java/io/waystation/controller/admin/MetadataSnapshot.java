@@ -6,13 +6,13 @@ import io.waystation.controller.KeyValues;
 import io.waystation.spi.topology.Topology;
 
 /**
- * The controller's state as one leader reported it at one moment. Immutable.
+ * The controller's state as reported in one response of the leader. Immutable.
  *
  * @param version increases with each change, so the higher of two versions from one {@link
  *     MetadataSource} is newer. It also increases when the controller has lost data and its
- *     revisions go back. It is local to the source: do not store it or send it to another node
- * @param state the whole state. Only the topology, the configuration and the key-values are checked
- *     for staleness, so the groups' masters in it are merely a hint
+ *     revisions decrease. It is local to the source: do not store it or send it to another node
+ * @param state the whole state. Only the topology, the configuration and the key-value store are
+ *     checked for staleness, so the group masters that it lists may be out of date
  */
 public record MetadataSnapshot(long version, ControllerState state) {
 

@@ -10,11 +10,11 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface MetadataSource {
 
     /**
-     * Adds a listener without blocking. It receives the current snapshot at once, on another
-     * thread, if there is one. None exists until a leader has responded, so a listener that is
-     * needed earlier must start from a durable copy of its own.
+     * Adds a listener without blocking. If a snapshot exists, the listener receives it immediately,
+     * on another thread. No snapshot exists until a leader has responded, so a listener that needs
+     * the state earlier must start from its own durable copy.
      *
-     * @param name what the listener keeps current, for the log
+     * @param name a description of the data that the listener updates, used in log messages
      */
     Subscription subscribe(String name, MetadataListener listener);
 
@@ -23,8 +23,9 @@ public interface MetadataSource {
     interface Subscription extends AutoCloseable {
 
         /**
-         * Fetches the state, and blocks until this listener has applied a response that was
-         * requested after the call began. Throws what the listener throws.
+         * Fetches the controller's state, and blocks until this listener has applied it. The state
+         * comes from a request that was sent after this call began. An exception from the listener
+         * is propagated to the caller.
          *
          * @throws io.waystation.spi.WaystationException {@code RETRY} if no leader responds
          */

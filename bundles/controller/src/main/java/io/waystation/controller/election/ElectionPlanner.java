@@ -58,9 +58,9 @@ public final class ElectionPlanner {
     }
 
     public Step next(GroupRecord group, Observation observation) {
-        // A lease may exist even if the group has no master, because a delayed registration of an
-        // earlier incarnation can displace the elected one. Agreement is therefore needed for every
-        // election but the first.
+        // Every election but the first needs the voters' agreement, even if the group has no
+        // recorded master. A delayed registration from an earlier start of the master's replica
+        // clears the recorded master, although the running replica may still hold a lease.
         boolean mayElect = group.isBeforeFirstElection() || observation.agreed().size() >= majority;
         if (mayElect) {
             NodeId candidate = candidate(group, observation.ends());

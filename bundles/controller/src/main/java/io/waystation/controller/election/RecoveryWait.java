@@ -29,16 +29,17 @@ import java.util.stream.Stream;
 
 /**
  * Delays an election among restarted replicas until the whole in-sync set has reported, because any
- * one of them may have returned with an older disk. An election is not delayed if a reachable
- * in-sync replica has caught up with a master since its start.
+ * one of them may have restarted from an outdated copy of its disk. A restarted replica is
+ * <em>unverified</em> until it has caught up with a master. An election is not delayed if at least
+ * one reachable in-sync replica is verified.
  *
- * <p>This only restricts what the controller leader proposes, so voters of earlier releases apply
- * the same commands with the same results. Not thread-safe.
+ * <p>This class only restricts what the controller leader proposes, so voters of earlier releases
+ * apply the same commands with the same results. Not thread-safe.
  */
 public final class RecoveryWait {
     /**
-     * The factor by which the wait is extended for a missing replica whose node's voter is needed
-     * for the quorum.
+     * The maximum delay of an election, as a multiple of the configured wait. This longer delay
+     * applies if the voter quorum depends on a node whose replica has not reported yet.
      */
     static final int OPENING_FACTOR = 10;
 
@@ -48,7 +49,12 @@ public final class RecoveryWait {
     private final LongSupplier wallMs;
     private final Map<GroupName, Delay> delays = new HashMap<>();
 
-    /** The monotonic time since which the election that ends a term has been delayed. */
+    /**
+     * An election that is being delayed.
+     *
+     * @param term the group's term before the election
+     * @param sinceNs the monotonic time at which the delay began
+     */
     private record Delay(Term term, long sinceNs) {}
 
     /**
@@ -100,8 +106,8 @@ public final class RecoveryWait {
     }
 
     /**
-     * Removes unverified logs that are not the longest, because they must not win even on a
-     * preferred node.
+     * Returns the log ends without those of unverified replicas whose log is shorter than the
+     * longest in-sync log. Such a replica must not be elected, even if it is on a preferred node.
      */
     private static Map<NodeId, LogEnd> withoutStaleLogs(
             GroupRecord group, Map<NodeId, LogEnd> ends, Reports reports) {
@@ -120,7 +126,10 @@ public final class RecoveryWait {
         return current;
     }
 
-    /** Returns whether a clean election would rely only on restarted, unverified replicas. */
+    /**
+     * Returns whether the election is clean, but all reachable in-sync replicas have restarted and
+     * have not caught up with a master since.
+     */
     private static boolean isUnverified(GroupRecord group, Elect elect, Reports reports) {
         return group.hasAllCommitted(elect.candidate())
                 && elect.ends().keySet().stream()
@@ -172,15 +181,17 @@ public final class RecoveryWait {
     }
 
     /**
-     * Makes the election skip terms if a replica is missing, because that replica may know terms
-     * that a rolled-back controller has lost.
+     * Returns the election command, changed to skip ahead to a much higher term if a replica is
+     * unreachable. If the controller's state was rolled back, that replica may have seen terms of
+     * which the controller has no record.
      */
     private Elect skipTerms(GroupRecord group, Elect elect, Observation observation) {
         if (observation.ends().keySet().containsAll(group.members())) {
             return elect;
         }
         Map<NodeId, LogEnd> ends = new TreeMap<>(elect.ends());
-        // The new term follows the highest term in the command.
+        // Raise the term of the candidate's log end, because the new term is derived from the
+        // highest term in the command.
         ends.computeIfPresent(
                 elect.candidate(),
                 (node, end) -> {

@@ -1,9 +1,10 @@
 package io.waystation.controller.lease;
 
 /**
- * Computes the log position up to which a master requests to acknowledge unreplicated writes. The
- * limit stays just far enough ahead that the master need not wait, because everything below it may
- * be lost with the master. One instance serves one term. Not thread-safe.
+ * Computes the log position up to which a master may acknowledge writes that are not replicated
+ * yet. The master requests this limit from the voters in its heartbeats. Acknowledged writes below
+ * the limit can be lost if the master fails, so the limit is kept only as far ahead of the log end
+ * as is needed to avoid blocking writes. Each term has its own instance. Not thread-safe.
  */
 public final class AsyncAckLimit {
     /**

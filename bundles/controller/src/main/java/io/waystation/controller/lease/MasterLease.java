@@ -110,7 +110,8 @@ public final class MasterLease {
 
     /**
      * Returns the log position up to which the master may acknowledge unreplicated writes. A
-     * majority of the voters knows this limit, so they can estimate the loss if the master fails.
+     * majority of the voters has received this limit, so they can estimate the loss if the master
+     * fails.
      */
     public long limit() {
         return limit;

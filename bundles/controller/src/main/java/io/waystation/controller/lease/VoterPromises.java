@@ -42,7 +42,7 @@ public final class VoterPromises {
      * Confirms a master's heartbeat if possible, and renews the lease promise.
      *
      * @param group the group as this voter has applied it
-     * @param term the master's term, which may be newer than the one that this voter knows
+     * @param term the master's term, which may be newer than the term in {@code group}
      * @return whether the heartbeat is confirmed and the promise was renewed
      */
     public boolean confirmHeartbeat(GroupRecord group, NodeId master, Term term, long nowNs) {

@@ -9,20 +9,22 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Orders the leader's responses and holds the newest. Revisions alone cannot order them, because
- * they go back when the controller is recovered or restored. The response to the later request
- * therefore wins, and revisions serve only to recognize a deposed leader. Thread-safe.
+ * Holds the newest response from the controller leader. Responses are ordered by request number,
+ * not by revision, because revisions decrease when the controller is recovered or restored.
+ * Revisions are used only to detect a response from a deposed leader. Thread-safe.
  */
 final class LatestSnapshot {
 
     /**
-     * How long after an accepted response one with a lower revision is attributed to a deposed
-     * leader, which steps down sooner than that. Later it means that the controller has lost data.
+     * The period after an accepted response during which responses with a lower revision are
+     * ignored. They are assumed to come from a deposed leader, which steps down within this period.
+     * After it, a lower revision means that the controller has lost data, and the response is
+     * accepted.
      */
     static final long DEPOSED_LEADER_NS = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * What listeners are to be told.
+     * The latest polling result, which is delivered to the listeners.
      *
      * @param snapshot null until a leader has responded
      * @param request the number of the request whose response was accepted last; 0 for none
@@ -32,7 +34,7 @@ final class LatestSnapshot {
 
     private final NodeClock clock;
 
-    // The following fields are guarded by this.
+    // The following fields are guarded by this object's monitor.
     private Status status = new Status(null, 0, false);
     private long lastRequest;
     private long acceptedNs;

@@ -27,7 +27,10 @@ final class ListenerSubscription implements MetadataSource.Subscription {
     private final MetadataLoader loader;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Whether a thread is waiting to deliver. It limits a blocked listener to two threads. */
+    /**
+     * Whether a thread is already waiting to deliver a snapshot. No other is scheduled meanwhile,
+     * so a blocked listener occupies at most two threads: one running and one waiting.
+     */
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     private volatile boolean isClosed;

@@ -32,7 +32,10 @@ public final class MetadataLoader implements MetadataSource, AutoCloseable {
 
     private static final long STALE_RETRY_MS = 100;
 
-    /** Enough attempts to outlast {@link LatestSnapshot#DEPOSED_LEADER_NS}. */
+    /**
+     * The maximum number of requests per refresh. It is high enough that the retries last longer
+     * than {@link LatestSnapshot#DEPOSED_LEADER_NS}.
+     */
     private static final int REFRESH_ATTEMPTS_MAX = 30;
 
     private static final int TASKS_MAX = 4;

@@ -12,9 +12,9 @@ import java.lang.invoke.MethodHandle;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that keeps running while the machine is suspended: Linux's {@code CLOCK_BOOTTIME}. Other
- * systems use the wall clock, which also reveals a suspension, but additionally ends leases when it
- * is adjusted.
+ * A clock that keeps running while the machine is suspended. On Linux it reads {@code
+ * CLOCK_BOOTTIME}. On other systems it reads the wall clock, which has the drawback that adjusting
+ * the clock ends the current leases.
  */
 final class BootClock implements LongSupplier {
     /** The clock id for {@code clock_gettime(2)}. The number is part of Linux's ABI. */

@@ -33,13 +33,14 @@ import java.util.function.Function;
 /**
  * A voter's durable state in its own H2 database: the applied controller state, and this voter's
  * agreements to elections. The state is written in one transaction with its log index and is
- * normally not fsynced, because commands that a power failure loses are replayed from the Raft log.
- * Agreements and new voter sets must not be lost, so they are fsynced.
+ * normally not fsynced, because commands that are lost in a power failure are replayed from the
+ * Raft log. Agreements and new voter sets must not be lost, so they are fsynced.
  *
  * <p>H2 does not checksum values, so each transaction stores a checksum of all rows, which is
- * verified when the database is opened. It is a negative row of {@code applied}, before the index.
- * Earlier releases read only the last row of that table and delete the others with every command,
- * so a downgrade removes the checksum instead of invalidating it.
+ * verified when the database is opened. The checksum is stored as a negative number in the table
+ * {@code applied}, in the row before the log index. Earlier releases read only the last row of that
+ * table and delete the others with every command, so a downgrade removes the checksum instead of
+ * invalidating it.
  *
  * <p>State and agreements use separate connections, so that two threads can write them
  * concurrently. Every method blocks on disk I/O, and failures are {@code FATAL}.
@@ -76,8 +77,8 @@ final class ControllerDatabase implements AutoCloseable {
     // The checksums of the state rows are confined to the thread that uses the state connection.
     private final RowChecksums checksums = new RowChecksums();
 
-    // The agreement checksum is computed from this in-memory copy, so that a row that is damaged
-    // later does not get a valid checksum.
+    // An in-memory copy of the stored agreements. Their checksum is computed from this copy, not
+    // from the table, so that a row that is corrupted on disk never gets a valid checksum.
     private final Map<GroupName, Long> agreed = new TreeMap<>();
 
     private final Connection state;

@@ -125,7 +125,7 @@ final class ControllerNode implements NodePorts, ChannelListener, AutoCloseable 
         }
     }
 
-    /** Returns all cluster nodes that this node knows, including itself. */
+    /** Returns all known cluster nodes, including this one. */
     Set<NodeId> nodes() {
         return transport.nodes();
     }

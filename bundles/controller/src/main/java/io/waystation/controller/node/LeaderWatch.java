@@ -11,9 +11,9 @@ import org.osgi.framework.ServiceRegistration;
 import java.util.Map;
 
 /**
- * Reports a problem to {@code waystation status} while no controller leader responds to this node,
- * including the time before the first response. Each poll waits longer than an ordinary leader
- * election takes, so such an election is not reported. Thread-safe.
+ * Reports a problem in {@code waystation status} while this node gets no response from a controller
+ * leader. That includes the time from startup to the first response. An ordinary leader election is
+ * not reported, because it takes less time than the timeout of a poll. Thread-safe.
  */
 final class LeaderWatch implements MetadataListener, AutoCloseable {
     private static final String PROBLEM =

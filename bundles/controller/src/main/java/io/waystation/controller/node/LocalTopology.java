@@ -41,7 +41,7 @@ public final class LocalTopology implements ClusterTopology {
     private final List<GroupDefinition> seeds;
     private volatile Topology current;
 
-    // The last topology written to the file is guarded by this object's monitor.
+    // The last topology written to the file. Guarded by this object's monitor.
     private Topology stored;
 
     @Activate

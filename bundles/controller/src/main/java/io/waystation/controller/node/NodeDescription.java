@@ -81,8 +81,9 @@ record NodeDescription(Map<String, Object> settings) {
     }
 
     /**
-     * Returns the route exchange address. If the settings list this node by its bind address, peers
-     * use that instead of the advertised address.
+     * Returns the Hazelcast address at which this node exchanges routes with its peers. This is the
+     * bind address if the peer list in the settings contains it, and otherwise the advertised
+     * address.
      */
     private String routeExchange() {
         String bind = text("bind.address");
@@ -106,7 +107,7 @@ record NodeDescription(Map<String, Object> settings) {
 
     private Map<String, Integer> ports() {
         return settings.keySet().stream()
-                // Nothing listens on controller.port.
+                // Exclude controller.port, because nothing listens on it.
                 .filter(key -> key.endsWith(".port") && !key.equals("controller.port"))
                 .collect(Collectors.toMap(key -> key, this::port));
     }

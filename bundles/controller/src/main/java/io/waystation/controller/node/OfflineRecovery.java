@@ -91,7 +91,8 @@ public final class OfflineRecovery implements QuorumRecovery {
         VoterDirectory current = current(request);
         VoterDirectory staged = staged(request);
         if (Files.notExists(current.path()) && Files.exists(staged.recoveredMarker())) {
-            // An earlier run was interrupted between its two renames.
+            // An earlier run was interrupted after it moved the old directory away. Complete it by
+            // moving the staged directory into place.
             DurableFiles.move(staged.path(), current.path());
         }
         VoterDirectory.delete(staged.path());

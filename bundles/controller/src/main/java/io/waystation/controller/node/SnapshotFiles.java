@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The directory of one Raft snapshot of the controller. It holds the state, and its CRC-32C in a
- * second file that earlier releases ignore and do not write. Methods block on disk I/O.
+ * The directory of one Raft snapshot of the controller. One file holds the state, and a second file
+ * holds its CRC-32C. Earlier releases neither read nor write the second file. Methods block on disk
+ * I/O.
  */
 record SnapshotFiles(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
@@ -69,8 +70,9 @@ record SnapshotFiles(Path directory) {
     }
 
     /**
-     * Overwrites a damaged snapshot with the voter's current state. That may be newer than the
-     * snapshot, because a voter skips the commands that its state includes.
+     * Overwrites the snapshot with the voter's current state if it is damaged. The current state
+     * may be newer than the snapshot. That is safe because a voter skips commands that it has
+     * already applied when it replays the log.
      */
     void repair(Snapshot current) throws IOException {
         try {

@@ -46,7 +46,7 @@ final class TopologySync implements MetadataListener {
 
     @Override
     public void onSnapshot(MetadataSnapshot snapshot) {
-        // A cluster has an id only from feature level 2 on.
+        // Do nothing below feature level 2, where the cluster has no id yet.
         if (features.clusterId().isEmpty() && !features.isRejoining()) {
             return;
         }
@@ -58,7 +58,8 @@ final class TopologySync implements MetadataListener {
         Topology copy = local.current();
         if (copy.clusterId().equals(cluster.value())
                 && copy.revision() > state.topology().revision()) {
-            // This has no effect if the response merely came from a deposed leader.
+            // The local copy is newer, so the controller may have lost data. If the snapshot was
+            // only a stale one from a deposed leader, the restore has no effect.
             submit(new TopologyChange.Restore(copy));
             return;
         }
@@ -72,7 +73,10 @@ final class TopologySync implements MetadataListener {
         }
     }
 
-    /** Submits a change unless one is in flight. A later snapshot shows whether it is still due. */
+    /**
+     * Submits a change unless another is in flight. A skipped change is submitted after a later
+     * snapshot if it is still needed.
+     */
     private void submit(TopologyChange change) {
         if (lastChange.isDone()) {
             lastChange =

@@ -28,9 +28,9 @@ final class VoterDigests implements ChannelListener, AutoCloseable {
     private static final String CHANNEL = "voter-digests";
 
     /**
-     * The number of consecutive comparisons for which a follower may be ahead of a majority. After
-     * that, it is assumed to have applied commands that the cluster has lost, and would skip their
-     * replacements.
+     * The number of consecutive comparisons for which a follower's applied index may exceed that of
+     * a majority. After that, the follower counts as diverged. It has presumably applied commands
+     * that the cluster has lost, and it would skip the new commands at the same log indexes.
      */
     private static final int TIMES_AHEAD_MAX = 20;
 

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  */
 record VoterDirectory(Path path) {
     /**
-     * The maximum number of replaced directories that are kept for each cause. They contain no
-     * messages.
+     * The maximum number of old directories that {@link #setAside} keeps for each cause. Older ones
+     * can be deleted because they contain no client messages.
      */
     private static final int KEPT_MAX = 10;
 
@@ -47,8 +47,8 @@ record VoterDirectory(Path path) {
     }
 
     /**
-     * Returns the marker file that exists from {@code cluster recover} until the next start has
-     * created the new Raft group.
+     * Returns the path of a marker file. {@code cluster recover} creates the file, and it exists
+     * until the next start has created the new Raft group.
      */
     Path recoveredMarker() {
         return path.resolve("recovered");

@@ -59,8 +59,8 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     private boolean isLeading;
 
     /**
-     * The applied index at the last poll of the state machine. The next field holds the index at
-     * the poll before.
+     * The applied index at the last poll of the state machine. {@link #previousPolledIndex} holds
+     * the index at the poll before that.
      */
     private long lastPolledIndex;
 
@@ -176,8 +176,8 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     /** Passes the latest applied state and any change of leadership to the voter. */
     private void pollStateMachine() {
         if (raft != null && !machine.hasFailed()) {
-            // Read the leadership before the state, so that a leader responds with everything that
-            // was committed before it took over.
+            // Read the leader flag before the state. A new leader's state then includes everything
+            // that was committed before it became the leader.
             isLeading = machine.isLeading();
             previousPolledIndex = lastPolledIndex;
             lastPolledIndex = machine.appliedIndex();
@@ -212,8 +212,8 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     }
 
     /**
-     * Returns the Raft group. Its callbacks can arrive before the field is set, so messages are
-     * dropped until then.
+     * Returns the Raft group, which must already be open. Messages that arrive while it is still
+     * being opened are dropped before they reach this method.
      */
     private RaftGroup raft() {
         return Objects.requireNonNull(raft);

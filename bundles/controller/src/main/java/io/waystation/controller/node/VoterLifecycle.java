@@ -30,15 +30,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts, stops and repairs this node's voter. The voter starts as the Raft member stored on disk,
- * as an initial member once all known nodes have reported that they are empty, or as a new member
- * at the leader's request. A node that has lost its disk cannot distinguish that from a first
- * start. It still creates no second controller, because peers that have state do not report that
- * they are empty.
+ * Starts, stops and repairs this node's voter. The voter starts in one of three ways:
+ *
+ * <ul>
+ *   <li>as the Raft member stored on disk;
+ *   <li>as an initial member, once all known nodes have reported that they have no controller
+ *       state;
+ *   <li>as a new member, at the leader's request.
+ * </ul>
+ *
+ * <p>On a node that has lost its disk, a restart looks like a first start. Such a node still does
+ * not create a second controller, because peers that have state never report that they have none.
  *
  * <p>A damaged voter stops. Its files are set aside only when a leader contacts it, which proves
- * that the others can rebuild it; it then joins as a new member. The same happens to a voter that
- * is contacted by the leader of a later recovery.
+ * that the others can rebuild it. It then joins as a new member. The same happens if the leader's
+ * state comes from a later {@code cluster recover} than the voter's own.
  */
 final class VoterLifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterLifecycle.class);
@@ -71,7 +77,7 @@ final class VoterLifecycle implements AutoCloseable {
     private final VoterHealth health;
     private final VoterDigests digests;
 
-    /** The recovery that each leader has last announced. */
+    /** The {@linkplain VoterSet#recovery recovery id} that each leader has last announced. */
     private final Map<NodeId, Long> recoveries = new ConcurrentHashMap<>();
 
     private final ControllerOptions options;
@@ -142,7 +148,8 @@ final class VoterLifecycle implements AutoCloseable {
         }
         OptionalInt known = VoterHost.storedMemberNumber(options, groups);
         if (known.isPresent() && !peers.isEmpty() && !directory.hasDatabase()) {
-            // The log could restore the state, but not this member's election agreements.
+            // Treat a missing database as damage. The Raft log could restore the controller state,
+            // but not this voter's agreements to elections.
             throw new VoterDamagedException("its database is missing or empty");
         }
         if (known.isPresent() || isSingleNode) {
@@ -309,7 +316,10 @@ final class VoterLifecycle implements AutoCloseable {
         recoveries.put(from, voters.recovery());
     }
 
-    /** Returns whether a leader belongs to voters that a recovery has replaced. */
+    /**
+     * Returns whether a leader's recovery id is lower than another known one, which means that a
+     * later {@code cluster recover} has replaced its voter set.
+     */
     private boolean isOutdated(long recovery) {
         return state().voters().recovery() > recovery
                 || recoveries.values().stream().anyMatch(known -> known > recovery);
@@ -366,7 +376,8 @@ final class VoterLifecycle implements AutoCloseable {
         try {
             int known = VoterHost.storedMemberNumber(options, groups).orElseGet(this::newNumber);
             LOG.info("This node becomes a voter of the controller, as member {}", known);
-            // The group exists, even if this node was alone when it started.
+            // The Raft group already exists, so join it instead of creating one, even if this node
+            // started as a single-node cluster.
             openVoter(
                     known,
                     known == 0 ? initialMembers(new RaftMember(options.self(), 0)) : List.of());

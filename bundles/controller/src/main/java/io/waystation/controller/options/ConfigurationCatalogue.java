@@ -194,8 +194,8 @@ public final class ConfigurationCatalogue {
     }
 
     /**
-     * Checks that all replicas fsync their writes. Under Raft, a majority that loses acknowledged
-     * entries could elect a replica that never had them.
+     * Checks that all replicas fsync their writes, as the Raft strategy requires. Otherwise a
+     * majority could lose acknowledged entries and then elect a replica that never had them.
      */
     private static void checkFsyncEnabled(GroupRecord group) {
         group.registrations()

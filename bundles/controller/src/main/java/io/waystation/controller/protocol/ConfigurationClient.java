@@ -22,9 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Changes the configuration document from any node. It submits the complete new content against the
- * expected revision, retries until the revision changes, and then checks the request id to see
- * whether its own change won.
+ * Changes the configuration document from any node. It submits the complete new content with the
+ * expected revision, and retries until the revision changes. The new revision's request id then
+ * shows whether this change or a concurrent one was applied.
  */
 final class ConfigurationClient implements ConfigurationDocument {
     private final AdminClient admin;
@@ -128,8 +128,8 @@ final class ConfigurationClient implements ConfigurationDocument {
     }
 
     /**
-     * Refuses members and voters on decommissioned nodes, which a rollback in particular could
-     * otherwise restore.
+     * Rejects a list of members or voters that contains a decommissioned node. This matters most
+     * for a rollback, because an old revision may still list the node.
      */
     private static void checkNotRemoved(String key, Map<String, String> values, Topology topology) {
         if (key.equals(Configuration.VOTERS) || key.endsWith("." + Configuration.MEMBERS)) {

@@ -54,8 +54,8 @@ final class ControllerLeader {
     private static final long PROPOSAL_RETRY_NS = 200_000_000;
 
     /**
-     * How long an election waits for a more desirable master before it falls back to a node that is
-     * drained or being removed.
+     * How long an election waits for a replica with a lower master penalty to become reachable.
+     * After that, it elects a replica on a node that is drained or being removed.
      */
     private static final long FALLBACK_DELAY_NS = 3_000_000_000L;
 
@@ -149,7 +149,8 @@ final class ControllerLeader {
         if (!leaving.isEmpty()
                 && state.groups().values().stream()
                         .allMatch(group -> members.canSpare(group, leaving))) {
-            // Round to whole seconds, so that a proposal in flight is not repeated at every tick.
+            // Round to whole seconds, so that the command equals the one already in flight and is
+            // not proposed again at every tick.
             long timeMs = ports.wallMs() / 1_000 * 1_000;
             proposeIfValid(
                     new ChangeTopology(
@@ -175,8 +176,9 @@ final class ControllerLeader {
     // --- Requests
 
     /**
-     * Handles the heartbeat of an unregistered incarnation: registers a member, or notifies the
-     * node that it is not one.
+     * Handles a heartbeat from a replica that has not registered since its start. Registers the
+     * replica if its node is a member of the group, and otherwise notifies the node that it is not
+     * a member.
      */
     void register(GroupRecord group, NodeId node, ReplicaHeartbeat heartbeat) {
         if (group.members().contains(node)) {
@@ -192,9 +194,11 @@ final class ControllerLeader {
     }
 
     /**
-     * Returns the report to register. Data that has moved to another volume counts as the same data
-     * if the replica supports verification. The volume id is substituted here because the state
-     * machine's rules must not differ between releases.
+     * Returns the report with which to register a replica. If a replica's data has moved to another
+     * volume, the report keeps the previous volume id, so that it counts as the same data. This
+     * applies only if the replica reports itself as unverified, which earlier releases never do.
+     * The id is replaced here rather than in the state machine, whose rules must not differ between
+     * releases.
      */
     private static ReplicaReport report(
             GroupRecord group, NodeId node, ReplicaHeartbeat heartbeat) {

@@ -24,9 +24,9 @@ final class ElectionObserver {
     private final Map<GroupName, MastershipEnd> ends = new HashMap<>();
 
     /**
-     * The end of a mastership.
+     * Records when a master was lost or began its hand-over, and when that was detected.
      *
-     * @param version the group version at which it ended
+     * @param version the group version at that time
      */
     private record MastershipEnd(long version, long lostMs, long noticedMs) {}
 

@@ -62,9 +62,10 @@ final class GroupMembers {
     }
 
     /**
-     * Writes the desired members into the configuration. Until then they default to the actual
-     * members, which omit a replica while it rejoins under a new member id, so that replica would
-     * be removed permanently.
+     * Returns a command that stores the current desired members in the configuration document.
+     * Without that entry, the desired members default to the actual ones. A replica that rejoins
+     * under a new member id is temporarily not an actual member, so it would be removed
+     * permanently.
      */
     private ReplaceConfiguration pinDesiredMembers(GroupRecord group, Configuration configuration) {
         Map<String, String> values = new HashMap<>(configuration.values());
@@ -93,8 +94,8 @@ final class GroupMembers {
     }
 
     /**
-     * Sends the placement to members that send no heartbeats, because they may not know that they
-     * are members.
+     * Sends the group's member list to members that send no heartbeats, because they may not have
+     * been notified of their membership yet.
      */
     void notifyMissingMembers(GroupRecord group, Topology topology) {
         if (group.isSelfElected() && selfElected.isKnown(group.group())) {
@@ -111,8 +112,8 @@ final class GroupMembers {
     }
 
     /**
-     * Returns whether a group is unaffected by leaving nodes, or all its other replicas are
-     * running.
+     * Returns whether the leaving nodes can be removed from a group. That is the case if none of
+     * them is a desired member, or if all other desired members are running.
      */
     boolean canSpare(GroupRecord group, Set<NodeId> leaving) {
         return Collections.disjoint(group.desiredMembers(), leaving)

@@ -17,7 +17,8 @@ public interface Membership {
     @Nullable RaftMembers members();
 
     /**
-     * Returns the nodes, including the leader, whose members have all recently committed entries.
+     * Returns the nodes whose Raft members have caught up with the recently committed entries,
+     * including the leader.
      */
     Set<NodeId> upToDate();
 

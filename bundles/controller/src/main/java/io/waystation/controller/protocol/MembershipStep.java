@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param self the leader, which is never removed while it leads
  * @param desired the desired voters
  * @param numbers the current member number of each node that has reported one
- * @param upToDate the nodes that have all recently committed entries, including {@code self}
+ * @param upToDate the nodes that have caught up with the recently committed entries, including
+ *     {@code self}
  */
 record MembershipStep(
         NodeId self, Set<NodeId> desired, Map<NodeId, Integer> numbers, Set<NodeId> upToDate) {

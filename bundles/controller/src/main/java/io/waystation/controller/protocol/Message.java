@@ -36,8 +36,8 @@ public sealed interface Message {
      * The periodic heartbeat that a node sends to every voter for all of its replicas.
      *
      * @param number the sequence number within this incarnation of the node
-     * @param voterSetVersion the version of the voter set against which the node counts
-     *     confirmations
+     * @param voterSetVersion the version of the voter set that the node uses to determine a
+     *     majority of confirmations
      */
     record HeartbeatRequest(long number, long voterSetVersion, List<ReplicaHeartbeat> replicas)
             implements ToVoter {}
@@ -150,7 +150,8 @@ public sealed interface Message {
      *
      * @param memberNumber the node's member number
      * @param voterSetVersion the version of the voter set that the node has stored durably
-     * @param isSettled whether the node has known that set for longer than a lease promise lasts
+     * @param isSettled whether the node has been using that set for longer than the duration of a
+     *     lease promise
      */
     record MembershipResponse(int memberNumber, long voterSetVersion, boolean isSettled)
             implements ToVoter {}
@@ -238,8 +239,8 @@ public sealed interface Message {
     record DesiredStateResponse(GroupName group, GroupWish desiredState) implements ToNode {}
 
     /**
-     * The leader's notification of a group's members, sent to a member that does not report, or to
-     * a node that hosts a replica but is not a member.
+     * The leader's notification of a group's members. It is sent to a member whose replica is not
+     * reporting to the leader, and to a node that hosts a replica but is not a member.
      */
     record PlacementUpdate(Placement placement) implements ToNode {}
 }

@@ -37,17 +37,17 @@ public final class RecordCodec {
     private static final int VERSION = 4;
 
     /**
-     * The format version without reserved positions and election history. It has an unused flag in
-     * place of the unclean candidate.
+     * Format version 3, which lacks the reserved positions and the election history. It has an
+     * unused flag in place of the unclean candidate.
      */
     private static final int VERSION_WITHOUT_RESERVATIONS = 3;
 
     /**
-     * The format version that also lacks strategy epochs, the key-value store and the voter set.
+     * Format version 2. Unlike version 3, it has no strategy epochs, key-value store or voter set.
      */
     private static final int VERSION_WITHOUT_EPOCHS = 2;
 
-    /** The format version that also lacks group options and the configuration document. */
+    /** Format version 1. Unlike version 2, it has no group options or configuration document. */
     private static final int VERSION_WITHOUT_OPTIONS = 1;
 
     private static final int ADOPTING = 0;

@@ -302,8 +302,8 @@ final class ReplicaMastership implements Mastership {
      */
     ReplicaHeartbeat nextHeartbeat(long number) {
         resendPending();
-        // Read the flag before the log end, so that a verified replica never reports a log end from
-        // before its verification.
+        // Read isVerified before the log end. Otherwise the heartbeat could report the replica as
+        // verified together with a log end from before it caught up.
         Map<String, String> reported = isVerified ? options : withUnverifiedMark();
         LogEnd end = incarnation.logEnd().get();
         Term masterTerm = null;
@@ -334,8 +334,9 @@ final class ReplicaMastership implements Mastership {
     }
 
     /**
-     * Returns a self-electing replica's request for its desired state. It reports the strategy with
-     * which it started, because a strategy change starts a new incarnation.
+     * Returns a self-electing replica's request for its desired state. The request reports the
+     * strategy with which the replica started. That is still its current strategy, because a
+     * strategy change restarts the replica.
      */
     DesiredStateRequest desiredStateRequest() {
         SelfElectedReplica replica = Objects.requireNonNull(selfElected);

@@ -98,7 +98,10 @@ final class ReplicaTracker {
         return ends;
     }
 
-    /** Returns the unverified and the unavailable replicas, for an election after a restart. */
+    /**
+     * Returns the input for {@link RecoveryWait}: the replicas that have not caught up with a
+     * master since their start, and those whose store cannot be opened.
+     */
     RecoveryWait.Reports reports(GroupRecord group, long nowNs) {
         Map<NodeId, ReplicaHeartbeat> reachable = reachable(group, nowNs);
         Map<NodeId, Long> unverified = new TreeMap<>();

@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lets a controller leader catch up with running replicas that have later decisions than it does,
- * as after the only voter has returned with an older disk. The replicas ignore the controller until
- * its group version exceeds theirs, and its term must exceed theirs first. Not thread-safe.
+ * Detects that running replicas have applied later decisions than the controller leader has stored.
+ * This happens, for example, when the only voter restarts from an outdated copy of its disk. The
+ * replicas then ignore the controller until its group version exceeds theirs. To recover, the
+ * leader first forces an election if a replica has a later term, and then raises the group version.
+ * Not thread-safe.
  */
 final class RollbackDetector {
     /**
@@ -46,8 +48,8 @@ final class RollbackDetector {
     }
 
     /**
-     * Returns whether the master's lease must be left to expire, so that an election moves the term
-     * past the replicas' terms.
+     * Returns whether the group needs an election to raise its term above the replicas' terms. If
+     * so, the leader must let the master's lease expire.
      */
     boolean needsElection(GroupName group) {
         return staleTerms.contains(group);

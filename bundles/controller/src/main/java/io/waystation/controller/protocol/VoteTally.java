@@ -72,8 +72,8 @@ final class VoteTally {
     }
 
     /**
-     * Returns whether only an undesirable candidate has been available for the given delay. The
-     * first call starts the timer.
+     * Returns whether the delay has elapsed after which a replica on a node that is drained or
+     * being removed may be elected. The first call starts the timer.
      */
     boolean isFallbackDue(long nowNs, long delayNs) {
         if (fallbackSinceNs == NEVER_NS) {

@@ -151,9 +151,10 @@ public final class Voter {
     }
 
     /**
-     * Returns the desired voters, or an empty list to keep the current ones. A voter that has lost
-     * its files is removed before it is added again. If the configuration document lists no voters,
-     * only the node settings show that it should return.
+     * Returns the desired voters, or an empty list to keep the current ones. These are normally the
+     * voters in the configuration document. If it lists none and exactly one initial voter is
+     * missing, the initial voters from the node settings are returned. This restores a voter that
+     * lost its files, because such a voter is removed before it is added again.
      */
     private List<NodeId> desiredVoters() {
         List<NodeId> configured = state.configuration().voters();
@@ -181,8 +182,8 @@ public final class Voter {
             GroupRecord old = before.group(group.group());
             GroupRecord reported = group;
             if (old != null && !old.strategyEpoch().equals(group.strategyEpoch())) {
-                // No replica has registered in the new strategy epoch yet, so notify those of the
-                // old one.
+                // No replica has registered in the new strategy epoch yet, so notify the replicas
+                // that were registered in the previous one.
                 reported = old;
                 DesiredStateResponse desiredState =
                         new DesiredStateResponse(group.group(), group.desiredState());
@@ -239,8 +240,8 @@ public final class Voter {
         }
         boolean isReplicaBehind = group.version() > heartbeat.version();
         if (group.strategyEpoch().isSelfElected()) {
-            // The replica still sends heartbeats, so it has not learned that its group is now
-            // self-electing.
+            // Only send the latest decision. A replica that still sends heartbeats has not been
+            // notified that its group is now self-electing.
             return isReplicaBehind
                     ? new ReplicaResponse(
                             group.group(), heartbeat.incarnation(), null, group.decision())

@@ -27,8 +27,8 @@ public interface VoterPorts {
     void propose(ControllerCommand command);
 
     /**
-     * Returns the leader as this voter knows it, or null. Returns this voter itself only after it
-     * has applied everything that earlier leaders committed.
+     * Returns the current leader according to this voter, or null if it is unknown. Returns this
+     * voter itself only after it has applied everything that earlier leaders committed.
      */
     @Nullable NodeId leader();
 
@@ -41,7 +41,7 @@ public interface VoterPorts {
      */
     void storeAgreements(Map<GroupName, Long> agreed);
 
-    /** Returns all cluster nodes that this node knows, including itself. */
+    /** Returns all known cluster nodes, including this one. */
     Set<NodeId> nodes();
 
     /** Returns the membership of the controller's Raft group. */

@@ -20,11 +20,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tracks whether this voter belongs to the current voter set and, on the leader, moves the set
- * towards the desired voters one at a time. Each step first changes the Raft membership and then
- * the {@link VoterSet} that counts for leases. The next step starts only after a majority of that
- * set has known it for longer than a lease promise lasts. A new leader can therefore resume at any
- * point. Not thread-safe.
+ * Tracks whether this voter belongs to the current voter set. On the leader, it also adds or
+ * removes one voter at a time until the set matches the desired voters.
+ *
+ * <p>Each step first changes the Raft membership, and then the {@link VoterSet} that is used for
+ * leases. The next step starts only after a majority of that set has been using it for longer than
+ * the duration of a lease promise. A new leader can therefore resume at any step. Not thread-safe.
  */
 final class VoterReconfiguration {
     private static final long IDLE_POLL_INTERVAL_NS = 1_000_000_000;
@@ -38,7 +39,10 @@ final class VoterReconfiguration {
     private final VoterPorts ports;
     private VoterSet current;
 
-    /** The monotonic time since which this incarnation has known the current voter set. */
+    /**
+     * The monotonic time at which this voter applied the current voter set, or at which it started
+     * if that was later.
+     */
     private long sinceNs;
 
     /** The membership responses received since this voter became the leader. */
@@ -73,7 +77,7 @@ final class VoterReconfiguration {
      * Returns whether this voter may confirm a master's heartbeat. If the master's voter set is
      * outdated, sends it the current one.
      *
-     * @param version the version of the voter set against which the master counts confirmations
+     * @param version the version of the voter set that the master uses
      */
     boolean mayPromise(NodeId master, long version) {
         boolean isOutdated = version < current.version();

@@ -27,14 +27,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Derives the state with which one voter continues after the others are lost. Immutable.
+ * Derives the controller state with which one voter continues after the other voters are lost.
+ * Immutable.
  *
- * <p>The voter's state may be older than the lost ones, so versions, terms and positions jump
- * beyond any that those can have reached. Each group starts a new strategy epoch in which the
- * controller elects the longest log of the surviving members. A self-electing group that has lost
- * its majority passes through {@code sync}, and returns by an ordinary change of strategy.
+ * <p>The surviving voter's state may be older than that of the lost voters. Versions, terms and log
+ * positions are therefore raised above any value that the lost voters can have reached. Each group
+ * starts a new strategy epoch, in which the controller elects the surviving member with the longest
+ * log. A self-electing group that has lost its majority temporarily uses the {@code sync} strategy,
+ * and returns to its own strategy through an ordinary strategy change.
  *
- * @param logs the end of each replica on this node that can be opened
+ * @param logs the log end of each replica on this node that can be opened
  * @param initialStrategies the strategy with which each group's log begins on this node
  */
 public record RecoveryRules(
@@ -59,8 +61,8 @@ public record RecoveryRules(
     private static final long POSITION_GAP = 1L << 40;
 
     /**
-     * The position assumed for a self-electing group that has no replica on this node. It allows
-     * for earlier offset gaps.
+     * The log position assumed for a self-electing group that has no replica on this node. It is
+     * high enough to cover the offset gaps that the group's log may already contain.
      */
     private static final long UNKNOWN_POSITION = 1L << 48;
 
@@ -97,8 +99,9 @@ public record RecoveryRules(
     }
 
     /**
-     * Returns the configuration values with the current voters and members added, so that nodes
-     * that were wiped are added again.
+     * Returns the configuration values, with the current voters and group members stored as the
+     * desired ones where none are set. Lost nodes are then added again when they return with an
+     * empty disk.
      */
     private Map<String, String> document() {
         Map<String, String> values = new TreeMap<>(before.configuration().values());
@@ -139,9 +142,9 @@ public record RecoveryRules(
     }
 
     /**
-     * Creates the group's next strategy epoch. It specifies no last frame, so that a returning
-     * replica truncates nothing without quarantining it. It specifies only a term: the epoch's
-     * first master keeps its entire log if the log reaches that term.
+     * Creates the group's next strategy epoch. The epoch's start has a term but no log index, so a
+     * returning replica moves everything that it truncates to the quarantine. The epoch's first
+     * master keeps its entire log if that log ends in this term or a later one.
      */
     private Era nextEpoch(GroupRecord group) {
         Term last =
@@ -183,16 +186,18 @@ public record RecoveryRules(
     }
 
     /**
-     * Returns whether the group continues from this node's log alone, and no later master is known.
-     * Records that are not known to be committed may then have been acknowledged, and are kept.
+     * Returns whether the whole local log is treated as committed. That is the case if this node
+     * has the only surviving replica and no later master is known. Records beyond the known
+     * committed position may have been acknowledged, so they are kept.
      */
     public boolean commitsWholeLog(GroupRecord group) {
         return survivors(group).size() == 1 && keepsWholeLog(group);
     }
 
     /**
-     * Returns whether the group keeps its uncommitted tail. The elected log is at least as long as
-     * the local one, so it suffices that the local log reaches the last master's term.
+     * Returns whether the group keeps the uncommitted tail of its log, which requires that the
+     * elected log reaches the last master's term. Checking the local log is enough, because the
+     * elected log is at least as long.
      */
     private boolean keepsWholeLog(GroupRecord group) {
         return restartsFromLocalLog(group)
@@ -267,8 +272,9 @@ public record RecoveryRules(
     }
 
     /**
-     * Returns whether a group is self-electing. The strategy is checked too, because a group that
-     * has never started also has no registrations in its first epoch.
+     * Returns whether a group is self-electing. {@link GroupRecord#isSelfElected} is also true for
+     * a group that has never started, because it has no registrations. This method therefore checks
+     * the strategy too.
      */
     private boolean isSelfElected(GroupRecord group) {
         return group.isSelfElected() && !Set.of(SYNC, ASYNC).contains(strategy(group));

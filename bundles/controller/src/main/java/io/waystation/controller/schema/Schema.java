@@ -14,8 +14,9 @@ import java.util.List;
  * The schema of an H2 database as a sequence of migrations. Immutable.
  *
  * <p>The table {@code schema_version} has one row per applied migration. H2 commits each DDL
- * statement separately, so statements must be idempotent ({@code IF NOT EXISTS}): an interrupted
- * migration is repeated. This also adopts databases of the first release, which lack the table.
+ * statement separately, and an interrupted migration is repeated, so statements must be idempotent
+ * ({@code IF NOT EXISTS}). Databases of the first release have no such table, so all migrations are
+ * simply run on them again.
  *
  * <p>Migrations run before an upgrade is finalized, so the previous release must still work on
  * their result. A release that makes an incompatible change after finalization records a higher

@@ -52,7 +52,10 @@ class LossEstimateTest {
         assertEquals(new LossEstimate(4_000, 10_000), loss(List.of(first, second), 10_000));
     }
 
-    /** A voter that did not respond may have received a higher limit than the one that did. */
+    /**
+     * The reported write limit cannot be used without a majority, because a voter that did not
+     * respond may have received a higher one.
+     */
     @Test
     void fallsBackToReservedLimitWithoutMajority() {
         group.alterInSync(A, Set.of(A));

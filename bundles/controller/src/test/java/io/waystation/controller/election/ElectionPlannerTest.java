@@ -67,8 +67,8 @@ class ElectionPlannerTest {
     }
 
     /**
-     * The master may not have restarted: a delayed registration of an earlier incarnation displaces
-     * the one that holds a lease.
+     * A new registration does not prove that the master has restarted. It may be a delayed message
+     * from an earlier start, while the running master still holds its lease.
      */
     @Test
     void needsAgreementEvenIfMasterAppearsRestarted() {

@@ -141,7 +141,8 @@ final class MetadataLoaderTest {
         respond(state(2));
         subscription.refresh();
 
-        // Its revision is higher, as in a response from before a restore.
+        // The late response has a higher revision, as it would if it had been sent before a
+        // restore.
         late.complete(state(9));
         await(poll);
 

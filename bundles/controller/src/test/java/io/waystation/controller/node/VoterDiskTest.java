@@ -121,7 +121,10 @@ final class VoterDiskTest {
                 () -> "all keys in " + keys());
     }
 
-    /** H2 closes a database in this way when a write to its file fails. */
+    /**
+     * Simulates a failed write to the database file, after which H2 shuts the database down
+     * immediately.
+     */
     @Test
     void recoversFromAClosedDatabase() throws SQLException {
         try (Connection connection =

@@ -92,8 +92,9 @@ final class VoterRepairTest {
                 }
             }
             default -> {
-                // Remove the checksum, as the previous release does, so that only the digests
-                // reveal the damage.
+                // Delete the database's checksum row, as a downgrade to an earlier release does.
+                // The corruption below can then be detected only by comparing state digests with
+                // the other voters.
                 ControllerDatabaseTest.execute(
                         files(N1).path(), "DELETE FROM applied WHERE log_index < 0");
                 replace(database, "\3" + "720", "\3" + "320");

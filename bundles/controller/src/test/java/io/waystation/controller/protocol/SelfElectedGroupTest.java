@@ -81,7 +81,8 @@ final class SelfElectedGroupTest {
     void replicaRejoiningAsNewMemberRemainsDesired() {
         voter.tick();
 
-        // The master has removed C's old member; the new one is a learner.
+        // C is rejoining under a new member id and is still a learner, so the master reports only A
+        // and B as members.
         requestDesiredState(A, List.of(A, B));
         voter.tick();
         voter.tick();
