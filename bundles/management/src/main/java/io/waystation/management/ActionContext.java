@@ -19,7 +19,10 @@ public interface ActionContext {
     /** Runs a query. Queries are not audited. */
     <T> T read(Action action, Supplier<T> work);
 
-    /** Computes what an action would do. The action must declare a preview role. */
+    /**
+     * Runs a preview, which computes what an action would do without applying it. The action must
+     * declare a preview role.
+     */
     <T> T preview(Action action, Supplier<T> work);
 
     /** Runs a change and audits it, whether it succeeds, fails or is denied. */

@@ -29,8 +29,8 @@ public @interface Endpoint {
     String summary();
 
     /**
-     * Whether unknown request fields are ignored. Set it only on routes whose released version
-     * ignored them.
+     * Whether unknown request fields are ignored. Set this only for backward compatibility, on
+     * routes that ignored such fields in an earlier release.
      */
     boolean lenient() default false;
 }

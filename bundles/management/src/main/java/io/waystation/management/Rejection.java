@@ -6,8 +6,8 @@ import java.text.MessageFormat;
 import java.util.stream.Stream;
 
 /**
- * Common reasons for rejecting a user's request. The console translates them by their English
- * message.
+ * Common reasons for rejecting a user's request. The console uses the English message as the key to
+ * look up a translation.
  */
 public enum Rejection {
     ALREADY_EXISTS(Reason.CONFLICT, "The name {0} is already in use"),

@@ -35,8 +35,9 @@ final class ClientUserChanges {
     }
 
     /**
-     * Adds the nodes' internal user to the updates if it is missing, so that the nodes have
-     * credentials before access control can be enabled.
+     * Returns the updates, extended to create the internal user with which nodes call brokers if
+     * that user does not exist yet. The nodes need these credentials before access control can be
+     * enabled.
      */
     static Map<String, String> withNode(Map<String, String> stored, Map<String, String> changes) {
         if (StoredClientUsers.find(stored, StoredClientUsers.NODE).isPresent()) {

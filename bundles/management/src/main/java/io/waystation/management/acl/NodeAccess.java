@@ -44,8 +44,9 @@ import java.util.function.Supplier;
  * the controller has no leader. The authoritative copy is in the controller, or in the console's
  * store on a standalone node. Thread-safe.
  *
- * <p>Lost files never turn access control off. An {@link AccessMarker} outside the data directory
- * records that it is on; without its users the node then refuses all clients.
+ * <p>Losing files never turns access control off. An {@link AccessMarker} outside the data
+ * directory records that it is on. If the marker exists but the client users are missing, the node
+ * refuses all clients.
  */
 @Component(
         service = {ClientAccess.class, NodeAccess.class, NodeAlarmSource.class},
@@ -80,11 +81,17 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     /** The subscription to the controller's state; empty on a standalone node. */
     private final Optional<Subscription> subscription;
 
-    /** Reads the console's store. It runs only on a standalone node. */
+    /**
+     * Periodically reloads the rules from the console's key-value store. Runs only on a standalone
+     * node.
+     */
     private final PeriodicRefresh standaloneRefresh =
             new PeriodicRefresh("client-access", this::refreshStandalone);
 
-    /** Whether a restored backup awaited import when the previous snapshot arrived. */
+    /**
+     * Whether a restored backup was still waiting to be imported when the previous snapshot of the
+     * controller's state arrived.
+     */
     private volatile boolean wasRestoring;
 
     private volatile AccessRules rules;
@@ -137,7 +144,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             boolean isStandalone,
             Function<MetadataListener, Subscription> controller,
             Runnable startManagement) {
-        // Other nodes receive this node's audit records only while its management service runs.
+        // In a cluster, a spooled audit entry starts the management service, because only that
+        // service replicates audit records to other nodes.
         audit =
                 new ClientAudit(
                         data, InstantSource.system(), isStandalone ? () -> {} : startManagement);
@@ -162,7 +170,7 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         audit.add(change);
     }
 
-    /** Returns the queue of the brokers' audit entries. */
+    /** Returns the queue through which the brokers' audit entries reach the audit log. */
     public ClientAudit clientAudit() {
         return audit;
     }
@@ -194,8 +202,9 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     }
 
     /**
-     * Restores the client users to the console's store if the store has lost them. A standalone
-     * node reads its rules from that store afterwards.
+     * Connects this component to the console's key-value store. If the store has lost the client
+     * users, they are restored from this node's cached copy. From then on, a standalone node reads
+     * its rules from that store.
      */
     public void follow(KeyValueCache console) {
         synchronized (this) {
@@ -226,7 +235,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private void refreshStandalone() {
         if (lockout.isPresent()) {
-            // The management service holds the authoritative copy, and it starts only on demand.
+            // Start the management service to recover the missing users. It holds the authoritative
+            // copy, but starts only on demand.
             startManagement.run();
         }
         refresh();
@@ -249,15 +259,15 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             return;
         }
         if (wasRestoring) {
-            // The listener skips the first snapshot after a restore.
+            // Refresh twice, because onSnapshot() ignores the first snapshot after a restore.
             subscription.get().refresh();
         }
         subscription.get().refresh();
     }
 
     private void onSnapshot(MetadataSnapshot snapshot) {
-        // The snapshot at which the import is first seen to be complete may have been fetched
-        // before it.
+        // Ignore snapshots during the import of a restored backup. Also ignore the first one
+        // afterwards, because it may have been fetched before the import completed.
         boolean isRestoring = isRestoring(data);
         if (!isRestoring && !wasRestoring) {
             apply(snapshot.keyValues());
@@ -267,7 +277,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private synchronized void apply(KeyValues shared) {
         Map<String, String> now = StoredClientUsers.of(shared.values());
-        // At revision 0, a formerly standalone node has yet to import its users into the cluster.
+        // Keep the cached rules while the shared store is at revision 0: a formerly standalone node
+        // has not imported its users into the cluster yet.
         if (shared.revision() > 0 && !now.equals(cached)) {
             rules = use(now);
             cached = now;
@@ -283,7 +294,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
         own =
                 StoredClientUsers.find(values, StoredClientUsers.NODE)
                         .map(node -> new Credentials(StoredClientUsers.NODE, node.secretKey()));
-        // No command can remove the last user while access control is on.
+        // No command can remove the last user while access control is on, so having no users means
+        // that they were lost.
         boolean areMissing =
                 StoredClientUsers.isOn(values) && StoredClientUsers.visibleUsers(values).isEmpty();
         String reason = isRestoring(data) ? RESTORED_USERS_DAMAGED : USERS_MISSING;
@@ -305,7 +317,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
     }
 
     /**
-     * Returns whether a restored backup awaits import by the cluster. Its rules apply until then.
+     * Returns whether a restored backup is still waiting to be imported into the cluster. Until the
+     * import, the access rules from the backup apply.
      */
     private static boolean isRestoring(Path data) {
         return Files.exists(data.resolve(BackupSettings.PENDING));
@@ -343,7 +356,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             throw new IOException("the file is missing or empty");
         }
         if (!StoredClientUsers.isOn(values)) {
-            // The previous release may have turned access control off.
+            // Remove a stale marker. After a downgrade, the previous release may have turned access
+            // control off without deleting the marker file.
             marker.clear();
         }
         return values;

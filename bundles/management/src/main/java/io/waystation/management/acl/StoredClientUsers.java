@@ -28,8 +28,8 @@ final class StoredClientUsers {
     private static final String ON = "on";
 
     /**
-     * Separates the part number in the keys of a user that is too long for one value, as in {@code
-     * client-user.shop#1}.
+     * The separator before the part number in a key such as {@code client-user.shop#1}. A user
+     * entry that is too long for one value is split into numbered parts.
      */
     private static final char PART = '#';
 

@@ -57,7 +57,10 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         NODE_SILENT,
         /** A replica is not in sync, or far behind. */
         REPLICA_BEHIND,
-        /** The committed log on the node that the subject names differs from the group's. */
+        /**
+         * A replica's committed log differs from that of the rest of its group. The alarm's subject
+         * is the replica's node.
+         */
         REPLICA_DIVERGED,
         /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
         REPLICA,
@@ -65,15 +68,21 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         NODE,
         /** A plugin on a node has raised an alarm; the subject names the plugin. */
         PLUGIN,
-        /** A replica's disk has reached its reserve; a master refuses sends. */
+        /**
+         * The free space on a replica's disk is down to the reserved minimum. If the replica is the
+         * master, it refuses sends.
+         */
         DISK_FULL,
         /** Unread messages were deleted within the last hour. */
         UNREAD_DELETED,
-        /** Unread messages or another feature hold space that the master's disk needs. */
+        /**
+         * The master's disk is short of space, but unread messages or another feature prevent old
+         * data from being deleted.
+         */
         DISK_PRESSURE,
         /** Unread messages are close to the age or size limit. */
         UNREAD_EXPIRING,
-        /** Age retention is paused after a clock jump or long downtime. */
+        /** Time-based retention is paused after a clock jump or long downtime. */
         RETENTION_PAUSED,
         /** A node's disk is almost full. */
         DISK,

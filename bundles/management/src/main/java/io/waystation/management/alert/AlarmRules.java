@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 /**
  * The thresholds and rules that derive alarms from the cluster's state.
  *
- * @param diskPercent the disk usage threshold. Disk-based retention starts below the default, so
- *     the default is reached only if that retention is off or other files fill the disk
+ * @param diskPercent the disk usage threshold. Disk-based retention starts deleting at a lower
+ *     usage than the default threshold. The default is therefore reached only if that retention is
+ *     off or other files fill the disk
  * @param lagBytes the replica lag threshold
  * @param backlogMessages the consumer group backlog threshold
  */
@@ -61,7 +62,10 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
         return found;
     }
 
-    /** Returns alarms for disconnected nodes that host no replica, such as a witness. */
+    /**
+     * Returns alarms for disconnected nodes that host no replica, such as a node that is only a
+     * controller voter.
+     */
     public static Map<Cause, Long> findUnreachableWithoutReplicas(
             List<BrokerGroup> groups, List<String> disconnectedNodes) {
         return disconnectedNodes.stream()
@@ -79,7 +83,8 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
             }
         }
         unreachable.removeAll(reachable);
-        // Without a controller, the node of an unreachable replica is unknown.
+        // Drop the empty node name. It stands for an unreachable replica whose node is unknown
+        // because there is no controller.
         unreachable.remove("");
         return unreachable;
     }

@@ -19,14 +19,18 @@ public final class Certificates {
     private static final long URGENT_DAYS_MAX = 7;
 
     /**
-     * Days after expiry at which the alarm ends. The node is then presumed removed, because nothing
-     * else deletes its entry.
+     * The number of days after a certificate's expiry at which its alarm is cleared. The node is
+     * then presumed to have left the cluster. The limit is needed because the entry of a removed
+     * node is never deleted.
      */
     private static final long EXPIRED_DAYS_MAX = 30;
 
     private Certificates() {}
 
-    /** Records the expiry of every node that has reported, with or without a console. */
+    /**
+     * Records the earliest certificate expiry of each node in the status, including nodes that run
+     * no console.
+     */
     public static void recordExpiry(KeyValueCache shared, TlsStatus status) {
         for (TlsStatus.NodeCertificates node : status.nodes()) {
             recordExpiry(

@@ -131,7 +131,8 @@ record MailServer(URI uri, String user, String password, String from, String to,
             options.put(prefix + ".ssl.socketFactory", relay.sockets());
             options.put(
                     prefix + ".ssl.checkserveridentity", Boolean.toString(relay.checksHostName()));
-            // Neither plain text nor the default authorities may replace the configured trust.
+            // Enforce the configured trust: never fall back to plain text or to the default
+            // certificate authorities.
             options.put(prefix + ".starttls.required", "true");
             options.put(prefix + ".socketFactory.fallback", "false");
         }

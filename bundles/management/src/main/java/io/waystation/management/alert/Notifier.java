@@ -31,7 +31,10 @@ public final class Notifier {
     private final BooleanSupplier isSender;
     private final AtomicBoolean isBusy = new AtomicBoolean();
 
-    /** The alarms already reported. Accessed only by the thread that has set {@code isBusy}. */
+    /**
+     * The alarms for which a notification was already sent. Accessed only by the thread that has
+     * set {@code isBusy}.
+     */
     private final Map<Cause, Alarm> notified = new HashMap<>();
 
     /**

@@ -97,7 +97,8 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
         // Alarms are rare, so no client and no threads are kept between them.
         HttpClient client = HttpClient.newHttpClient();
         try {
-            // A timeout on the request would not cover a body that never ends.
+            // Apply the timeout to the whole exchange, because the request's own timeout does not
+            // cover reading the response body.
             return client.sendAsync(
                             request,
                             HttpResponse.BodyHandlers.ofByteArrayConsumer(

@@ -145,7 +145,7 @@ record Binder(boolean isLenient) {
     private static long wholeNumber(String name, JsonNode value) {
         String expected = "a whole number";
         String text = scalar(name, value, expected).strip();
-        // In a string, "1.000" may mean a thousand.
+        // Reject a string with a decimal point, because in some locales "1.000" means one thousand.
         if (text.length() > NUMBER_CHARS_MAX || (value.isTextual() && text.contains("."))) {
             throw mustBe(name, expected);
         }

@@ -83,7 +83,8 @@ public final class HttpApi {
             return;
         }
         Operator operator = authenticate(token, request.address());
-        // The check runs for every route, because it also rejects a session that has ended.
+        // Only uploads use the result, but the check runs for every route because it also rejects a
+        // session that has ended.
         boolean isAllowed = operator.may(Routes.action(route));
         byte[] body =
                 read(in, isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX);

@@ -49,7 +49,8 @@ public final class Json {
             }
             return root;
         } catch (IOException | NumberFormatException e) {
-            // The parser's own message quotes the input, which may be a secret.
+            // Report only the error's location, because the parser's message quotes the input,
+            // which may contain a secret.
             JsonLocation at =
                     e instanceof JsonProcessingException parsing ? parsing.getLocation() : null;
             throw new ManagementException(

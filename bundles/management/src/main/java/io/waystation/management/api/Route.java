@@ -150,7 +150,8 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
         Parameter[] parameters = method.getParameters();
         for (String name : variables()) {
             String text = split(request.path()).get(segments.indexOf("{" + name + "}"));
-            // The server rejects an encoded '/' or '%' in a path, so "-?name=..." is accepted too.
+            // The web server rejects an encoded '/' or '%' in a path. A client can instead put "-"
+            // in the path and pass the value as a query parameter, as in "-?name=...".
             JsonNode value =
                     text.equals("-") && query.has(name)
                             ? query.remove(name)
@@ -181,8 +182,9 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
     }
 
     /**
-     * Returns the query or the JSON body, whichever holds the route's fields. A strict route
-     * rejects fields in the other place, because an ignored filter could select everything.
+     * Returns the query or the JSON body, whichever holds the route's fields. Unless the route is
+     * lenient, fields sent in the wrong one of the two are rejected. Silently ignoring a misplaced
+     * filter could apply the request to everything.
      */
     private JsonNode fieldSource(Binder binder, JsonNode query, byte[] body) {
         if (binder.isLenient()) {

@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  */
 final class Routes {
 
-    /** Records that adapt features to a different request shape. Their components are features. */
+    /**
+     * The records that declare endpoints whose parameters or results differ from those of the
+     * feature's own methods. Each record component is a feature to which the endpoints delegate.
+     */
     private static final List<Class<?>> ADAPTERS =
             List.of(
                     AlertsApi.class,

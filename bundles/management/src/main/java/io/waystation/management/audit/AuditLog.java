@@ -68,7 +68,7 @@ public final class AuditLog {
     /**
      * Verifies the hash chain of each log from the newest record to the oldest.
      *
-     * @return the newest record of a log that was altered or is next to a missing record, or empty
+     * @return the first record found that was altered or is adjacent to a missing record, or empty
      *     if all chains are intact
      */
     public Optional<AuditRecord> firstBroken() {

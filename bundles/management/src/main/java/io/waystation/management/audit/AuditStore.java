@@ -238,7 +238,10 @@ public final class AuditStore {
         return database.query(sql.toString(), AuditStore::record, values.toArray());
     }
 
-    /** Returns the first retained position of a log, or empty if the log starts at record 1. */
+    /**
+     * Returns the number and the previous hash of a log's oldest retained record, or empty if the
+     * log starts at record 1.
+     */
     Optional<Start> start(String log) {
         return database
                 .query(
@@ -263,8 +266,8 @@ public final class AuditStore {
     }
 
     /**
-     * Deletes the records before the given number and stores the new start of the chain. To batch
-     * deletions, it acts only at multiples of an eighth of the record limit.
+     * Deletes the records before the given number and stores the new start of the hash chain. To
+     * delete in batches, it does nothing unless the number is a multiple of {@code recordsMax / 8}.
      */
     private void trimBefore(String log, long number) {
         if (number <= 1 || number % Math.max(1, recordsMax / 8) != 0) {

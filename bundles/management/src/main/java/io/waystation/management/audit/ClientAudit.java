@@ -30,10 +30,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Carries the brokers' audit entries to the audit store without blocking them. The store opens
- * late, or only on demand, so until then the entries are spooled to a file. Thread-safe.
+ * Passes the brokers' audit entries to the audit store without blocking the brokers. The store
+ * opens late, or only on demand, so until then the entries are spooled to a file. Thread-safe.
  *
- * <p>Entries beyond the limits are counted, and the count is audited in their place.
+ * <p>Entries that exceed the queue, spool or rate limit are dropped. The number of dropped entries
+ * is written to the audit log instead.
  */
 public final class ClientAudit implements AutoCloseable {
     static final int ERRORS_PER_MINUTE_MAX = 60;
@@ -45,7 +46,10 @@ public final class ClientAudit implements AutoCloseable {
     private static final long ACTIVATION_DELAY_S = 60;
     private static final String ANONYMOUS = "(client)";
 
-    /** Keeps Jackson off the node's startup path. */
+    /**
+     * Holds the JSON mapper in a nested class, so that Jackson is loaded on first use rather than
+     * at node startup.
+     */
     private static final class Codec {
         static final ObjectMapper JSON = new ObjectMapper();
     }
@@ -81,7 +85,7 @@ public final class ClientAudit implements AutoCloseable {
         }
     }
 
-    /** Queues a change. */
+    /** Queues an audit entry for a change that a client has requested from a broker. */
     public void add(ClientChange change) {
         boolean isApplied = change.error().isEmpty();
         AuditEntry entry =
@@ -181,7 +185,8 @@ public final class ClientAudit implements AutoCloseable {
             } else if (Files.size(spool) > SPOOL_BYTES_MAX) {
                 throw new IOException("the file is larger than 16 MiB");
             }
-            // The leading line break ends a line that a crash has torn.
+            // Start each entry with a line break, so that it is not appended to a partial line left
+            // by a crash.
             StringBuilder lines = new StringBuilder();
             for (AuditEntry entry : entries) {
                 lines.append('\n').append(Codec.JSON.writeValueAsString(entry));

@@ -9,8 +9,9 @@ import io.waystation.management.Role;
  * @param failures the number of failed sign-ins since the last successful one
  * @param lockedUntilMs the time until which every password is rejected; 0 if the account is not
  *     locked
- * @param secretsVersion changes with the role or password, and differs for a re-created account of
- *     the same name; sessions with another version are invalid
+ * @param secretsVersion the version of the credentials. It changes when the role or password
+ *     changes, or when the account is deleted and re-created. A session that was opened with
+ *     another version is invalid
  */
 public record Account(
         String name,

@@ -69,8 +69,8 @@ public final class Accounts {
     }
 
     /**
-     * Returns a value of the shared store, with the failure count and lockout cleared if it is an
-     * account.
+     * Returns the value of a shared store entry. If the entry is an account, its failure count and
+     * lockout are cleared in the result.
      */
     public static String withoutLockout(String key, String value) {
         return key.startsWith(KEY) ? Account.of(key, value).afterFailure(0, 0).text() : value;
@@ -125,7 +125,10 @@ public final class Accounts {
         return Map.of(KEY + account.name(), account.text());
     }
 
-    /** Returns a secrets version that has never been used, derived from the store's revision. */
+    /**
+     * Returns an unused value for {@link Account#secretsVersion}, derived from the store's
+     * revision.
+     */
     private static long versionAfter(KeyValues stored) {
         return stored.revision() + 1;
     }

@@ -18,8 +18,8 @@ import java.util.function.Function;
 
 /**
  * Lets the user who restarts a node resume their session there without signing in again. The token
- * is valid after the restart for 15 minutes from its issue, provided that the role and password are
- * unchanged. At most one token exists at a time. Thread-safe.
+ * can be used only after the restart. It expires 15 minutes after it was issued, or when the user's
+ * role or password changes. At most one token exists at a time. Thread-safe.
  */
 public final class ResumeToken {
 

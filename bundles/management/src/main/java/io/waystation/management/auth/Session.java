@@ -10,8 +10,8 @@ import java.util.Optional;
 public final class Session {
 
     /**
-     * The name of the node's operating-system user. No account can have this name or its secrets
-     * version.
+     * The user name recorded for the node's operating-system user. It is not a valid account name,
+     * so it cannot collide with an account.
      */
     public static final String LOCAL_USER = "(local)";
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The latest runs of this node, stored in {@code data/backup-runs.json}. Thread-safe. */
+/**
+ * The most recent backup, verification and restore runs on this node, stored in {@code
+ * data/backup-runs.json}. Thread-safe.
+ */
 final class BackupHistory {
     private static final Logger LOG = LoggerFactory.getLogger(BackupHistory.class);
     private static final ObjectMapper JSON =

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes one backup directory: its groups in order, the settings, and last the manifest. */
+/**
+ * Writes one backup directory: the data of each broker group, the settings, and finally the
+ * manifest.
+ */
 final class BackupJob {
     private final Services services;
     private final List<GroupName> groups;
@@ -38,14 +41,16 @@ final class BackupJob {
     /**
      * The result of backing up one group.
      *
-     * @param warnings describe what the backup may lack; empty if it is confirmed to be current
+     * @param warnings descriptions of data that the backup may lack; empty if the backup is known
+     *     to be up to date
      */
     record Written(BackupSummary summary, List<String> warnings) {}
 
     /**
-     * Marks the directory as an incomplete backup.
+     * Creates the job and marks its directory as holding an incomplete backup.
      *
-     * @throws ManagementException INVALID if it is not empty, FAILED if it cannot be written
+     * @throws ManagementException INVALID if the directory is not empty, FAILED if it cannot be
+     *     written
      */
     BackupJob(Services services, List<GroupName> groups, Path directory, @Nullable Path base) {
         this.services = services;

@@ -270,7 +270,8 @@ public final class BackupRuns implements AutoCloseable {
             history.update(ended);
         }
 
-        // An unconfirmed backup may be stale, so it does not clear an alarm.
+        // Do not record a backup that ended with a warning. It may lack recent data, so it must not
+        // clear a backup alarm.
         if (ended.kind() == Kind.BACKUP && ended.warning().isEmpty()) {
             LastBackups.recordResult(shared, ended.group(), isSuccess, clock.millis());
         }

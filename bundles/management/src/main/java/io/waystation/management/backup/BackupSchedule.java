@@ -93,7 +93,8 @@ public final class BackupSchedule {
         }
         Optional<String> warning = runs.warning(started);
         if (warning.isPresent()) {
-            // An unconfirmed backup may be stale, so it must not displace a confirmed one.
+            // A backup with a warning may lack recent data, so keep all older verified backups and
+            // delete only the unverified ones.
             sets.deleteUnverifiedBefore(set);
             throw new IOException(set + " is kept, but is not confirmed. " + warning.get());
         }

@@ -33,7 +33,7 @@ public final class Backups {
     /** The group name that selects all groups. */
     public static final String ALL = "all";
 
-    /** The strategy of a standalone node. */
+    /** The name of the replication strategy that a standalone node uses. */
     public static final String STRATEGY = "single";
 
     private final ActionContext context;
@@ -43,7 +43,7 @@ public final class Backups {
     private final Path data;
 
     /**
-     * Creates the feature for one session.
+     * Creates the backup operations for one user session.
      *
      * @param data this node's data directory
      */
@@ -87,7 +87,10 @@ public final class Backups {
         return new BackupRuns.Requester(session.who(), session.from());
     }
 
-    /** Returns the directory that holds the groups of a backup. */
+    /**
+     * Returns the root directory of an existing backup, which has one subdirectory per broker
+     * group.
+     */
     private Path existing(String base) {
         return findBackups(base).getFirst().folder().resolve("..").normalize();
     }

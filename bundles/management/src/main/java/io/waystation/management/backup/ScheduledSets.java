@@ -57,7 +57,7 @@ record ScheduledSets(Path root, String node) {
         }
     }
 
-    /** Deletes the older backups that are incomplete or unconfirmed. */
+    /** Deletes the backups that are older than {@code newest} and were never marked as verified. */
     void deleteUnverifiedBefore(Path newest) throws IOException {
         for (Path set : newestFirst()) {
             if (set.compareTo(newest) < 0 && !isVerified(set)) {

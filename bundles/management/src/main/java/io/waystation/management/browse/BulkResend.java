@@ -29,9 +29,9 @@ import java.util.function.Predicate;
 /**
  * Resends any number of stored messages on behalf of one user. Thread-safe; calls block.
  *
- * <p>Dead letters are marked as resent by the console's committed offset in their queue. It
- * advances after each acknowledged batch, so an interrupted run skips nothing and repeats at most
- * one batch.
+ * <p>The console records which dead letters were resent by committing a consumer offset of its own
+ * in the dead-letter queue. The offset advances after each acknowledged batch, so an interrupted
+ * run skips nothing and repeats at most one batch.
  */
 public final class BulkResend {
     private final ActionContext context;
@@ -119,7 +119,10 @@ public final class BulkResend {
         puller().commit(sent.queue(), sent.to());
     }
 
-    /** Resends every match of a search, without marking anything. */
+    /**
+     * Resends every message that matches a search. Unlike {@link #resendDeadLetters}, it does not
+     * record which messages were resent.
+     */
     public ResendResult resendAll(MessageBrowser.Selection selection, Progress progress) {
         MessageQuery query = selection.query();
         return context.apply(

@@ -182,7 +182,8 @@ public final class MessageBrowser {
     }
 
     /**
-     * Combines {@link #select} and {@link #page}. It is a POST because a cursor can exceed a URL.
+     * Combines {@link #select} and {@link #page}. The route uses POST because a cursor can be too
+     * long for a URL.
      */
     @Endpoint(
             route = "POST /messages/{name}/search",

@@ -133,8 +133,8 @@ final class MessagePager {
     }
 
     /**
-     * Removes the offset gap at the end of a range by binary search, because brokers only read
-     * forward and a gap can span millions of offsets.
+     * Returns the range without any trailing offsets that hold no message. It uses a binary search,
+     * because brokers only read forward and such a gap can span millions of offsets.
      */
     private QueueRange withoutTrailingGap(QueueRange range) {
         QueueRange unknown = range;

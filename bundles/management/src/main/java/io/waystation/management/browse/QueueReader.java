@@ -13,7 +13,10 @@ interface QueueReader {
     /** The number of messages requested at a time when a whole range is read. */
     int BATCH = 256;
 
-    /** Returns between 1 and {@code max} of the range's first messages, or none if it has none. */
+    /**
+     * Returns up to {@code max} messages from the start of the range. The result is empty only if
+     * the range contains no messages.
+     */
     List<FoundMessage> read(QueueRange range, int max);
 
     /** Lazily reads a whole range in offset order. */
@@ -46,7 +49,8 @@ interface QueueReader {
                         .filter(message -> message.offset() < range.to())
                         .toList();
             }
-            // The offset has expired or lies in a gap.
+            // There is no message at this offset, because it has expired or lies in an offset gap.
+            // Skip to the offset that the broker suggests.
             offset = result.nextOffset();
         }
         return List.of();

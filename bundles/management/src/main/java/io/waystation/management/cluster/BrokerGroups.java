@@ -48,7 +48,7 @@ public final class BrokerGroups {
     private final Supplier<Set<String>> nodes;
 
     /**
-     * Creates the feature for one session.
+     * Creates the broker group operations for one user session.
      *
      * @param nodes supplies the ids of the currently known nodes
      */

@@ -7,7 +7,8 @@ import io.waystation.management.connect.BrokerGroup;
 import java.util.List;
 
 /**
- * The HTTP routes for broker groups. In a preview, {@code obstacle} names a failed precondition.
+ * The HTTP routes for broker groups. In the response to a preview, the field {@code obstacle}
+ * describes a failed precondition.
  */
 public record BrokerGroupsApi(BrokerGroups groups) {
 

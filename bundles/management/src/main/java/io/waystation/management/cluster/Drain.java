@@ -11,8 +11,9 @@ public final class Drain {
     private Drain() {}
 
     /**
-     * Returns a handover for each group whose master is the node, and an impossible handover for
-     * each of the node's groups that has no other electable replica.
+     * Plans a handover for each group whose master is on the node. The result also lists each group
+     * that has a replica on the node but no other electable replica, as a handover with a failed
+     * precondition.
      *
      * @param groups all groups of the cluster
      */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Plans a rebalancing of masters, so that no node leads two or more groups more than another node
- * that could take one of them over. Each group moves at most once.
+ * Plans handovers that spread the masters evenly across the nodes. A master is moved if its node
+ * has at least two more masters than a node that can take over. Each group moves at most once.
  */
 public final class MasterBalance {
 

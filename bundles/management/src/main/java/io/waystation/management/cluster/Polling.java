@@ -9,17 +9,21 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits for a committed change to take effect, also through an election. Stateless. */
+/**
+ * Polls until a committed change has taken effect, tolerating the temporary failures that an
+ * election causes. Stateless.
+ */
 public final class Polling {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private Polling() {}
 
     /**
-     * Reads a value until it is the expected one, and returns the last value that was read.
+     * Reads a value until it is the expected one or the timeout expires, and returns the last value
+     * that was read. A read that throws FAILED or a {@link WaystationException} is retried. Such an
+     * exception is propagated only from the final read, after the timeout.
      *
-     * @throws ManagementException at once if its reason is not FAILED; otherwise, like a {@link
-     *     WaystationException}, only if the read at the timeout fails
+     * @throws ManagementException immediately if a read fails with a reason other than FAILED
      */
     public static <T> T until(Supplier<T> read, Predicate<T> isExpected, long timeoutNs) {
         long startNs = System.nanoTime();
@@ -34,7 +38,7 @@ public final class Polling {
                     throw e;
                 }
             } catch (WaystationException brokerUnavailable) {
-                // The next read may reach the new master.
+                // Retry: the broker may be unavailable only until a new master has been elected.
             }
             LockSupport.parkNanos(INTERVAL_NS);
         }

@@ -103,7 +103,10 @@ public record UncleanElection(
                 "");
     }
 
-    /** Names the remedy for a group that elects its own master and has lost its majority. */
+    /**
+     * Returns recovery instructions for a group whose replicas elect the master themselves and have
+     * lost their majority.
+     */
     private static String selfElected(GroupRecord record, List<ReplicaView> reachable) {
         Optional<String> survivor =
                 reachable.stream()
@@ -125,8 +128,8 @@ public record UncleanElection(
     }
 
     /**
-     * Returns why an unclean election is unnecessary, or empty if no lossless master exists or can
-     * be elected.
+     * Returns why an unclean election is unnecessary. Returns empty if it is necessary, because no
+     * replica with all committed messages is the master or can be elected.
      */
     private static String reasonUnnecessary(GroupRecord group, List<NodeId> reachable) {
         List<NodeId> complete = reachable.stream().filter(group::hasAllCommitted).toList();

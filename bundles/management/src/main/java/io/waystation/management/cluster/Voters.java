@@ -40,7 +40,7 @@ public final class Voters {
     private final Supplier<Set<String>> cluster;
 
     /**
-     * Creates the feature for one session.
+     * Creates the voter operations for one user session.
      *
      * @param cluster supplies the ids of all nodes
      */

@@ -45,7 +45,7 @@ public final class ClusterConfiguration {
     private final String node;
 
     /**
-     * Creates the feature for one session.
+     * Creates the configuration operations for one user session.
      *
      * @param node the node on which the operator is signed in
      */

@@ -46,10 +46,16 @@ public final class NodeNetworks implements ClientNetworks {
     private volatile NetworkTable table;
     private volatile ZoneNetworks networks;
 
-    /** The cached network entries of the document. Confined to the listener. */
+    /**
+     * The client network entries of the configuration document, as last received. Accessed only by
+     * the controller state listener.
+     */
     private Map<String, String> cached;
 
-    /** Whether the file lacks those entries. Confined to the listener. */
+    /**
+     * Whether {@link #cached} has yet to be written to the cache file. Accessed only by the
+     * controller state listener.
+     */
     private boolean isWriteDue;
 
     /**

@@ -36,7 +36,10 @@ import java.util.function.Supplier;
  */
 public final class Cluster implements AutoCloseable {
 
-    /** The console's own client group. Its offsets mark the dead letters that were resent. */
+    /**
+     * The name of the console's own client group. Its committed offsets record which dead letters
+     * have been resent.
+     */
     public static final String CONSOLE_GROUP = "waystation-console";
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
@@ -52,7 +55,10 @@ public final class Cluster implements AutoCloseable {
     private @Nullable Waystation client;
     private String connectedTo = "";
 
-    /** The previous client, left open for the calls that were using it. */
+    /**
+     * The client that the current one has replaced. It stays open so that calls in flight can
+     * complete.
+     */
     private @Nullable Waystation retired;
 
     private boolean closed;

@@ -61,8 +61,8 @@ public final class GroupReader {
     }
 
     /**
-     * Reads the cluster like {@link #read}, and includes the last replica reports that a majority
-     * of the voters has received.
+     * Reads the cluster like {@link #read}. In addition, it queries a majority of the controller's
+     * voters for the last report that they received from each replica.
      */
     public Reading readWidely() {
         return reading(controller.wideView().orElse(null), queryReplicas());

@@ -17,7 +17,10 @@ public record ReplicaFacts(String address, BrokerStatus status) {
     /** The status of a replica that does not respond. */
     public static final ReplicaFacts NONE = new ReplicaFacts("", BrokerStatus.NONE);
 
-    /** Decodes a broker's runtime table. */
+    /**
+     * Creates an instance from the key-value table that a broker returns as its runtime
+     * information.
+     */
     public ReplicaFacts(String address, Map<String, String> table) {
         this(address, BrokerStatus.decode(table));
     }
@@ -75,7 +78,10 @@ public record ReplicaFacts(String address, BrokerStatus status) {
         return status.appended();
     }
 
-    /** Returns the log's end position minus the bytes skipped by gaps. */
+    /**
+     * Returns the number of bytes written to the log: its end position minus the gaps, which are
+     * position ranges that hold no data.
+     */
     long logged() {
         return appended() - status.gapBytes();
     }

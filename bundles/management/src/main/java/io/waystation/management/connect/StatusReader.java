@@ -30,7 +30,10 @@ public final class StatusReader {
         return new ClusterStatus(cluster.nameServers(), groups);
     }
 
-    /** Returns NONE if there is no master or it does not respond. */
+    /**
+     * Returns the status of a group's master, or {@link BrokerStatus#NONE} if there is no master or
+     * it does not respond.
+     */
     private static BrokerStatus status(Admin admin, BrokerData broker) {
         String master = broker.addresses().get(0L);
         if (master == null) {

@@ -38,7 +38,7 @@ public record JmsDestination(
     /** The name of the setting that links a RocketMQ topic. */
     public static final String ROCKETMQ_TOPIC = "rocketmqTopic";
 
-    /** Reads an item of a broker's response. */
+    /** Decodes a destination from one list item of a broker's response. */
     public static JmsDestination of(JmsFields item) {
         JmsAddress address = item.get(JmsField.DESTINATION);
         Attributes values = new Attributes(item);

@@ -166,7 +166,10 @@ public final class JmsManagement {
         return list(JmsCommand.LIST_TRANSACTIONS, new JmsFields(), JmsTransaction::of);
     }
 
-    /** Decides an XA branch without its transaction manager, or forgets such a decision. */
+    /**
+     * Heuristically commits or rolls back an in-doubt XA branch, or forgets a branch that was
+     * completed heuristically.
+     */
     public void resolve(String xid, JmsTransaction.Decision decision) {
         JmsCommand command =
                 switch (decision) {

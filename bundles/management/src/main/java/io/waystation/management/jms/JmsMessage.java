@@ -39,7 +39,7 @@ public record JmsMessage(
      */
     public record Page(List<JmsMessage> messages, String next) {}
 
-    /** Reads an item of a broker's response. */
+    /** Decodes a message from one list item of a broker's response. */
     public static JmsMessage of(JmsFields item) {
         JmsFields envelope = JmsFields.decode(item.get(JmsField.MESSAGE));
         Map<String, String> properties = new TreeMap<>();

@@ -20,7 +20,7 @@ public record JmsSubscription(
         String selector,
         long depth,
         long consumers) {
-    /** Reads an item of a broker's response. */
+    /** Decodes a subscription from one list item of a broker's response. */
     public static JmsSubscription of(JmsFields item) {
         Attributes values = new Attributes(item);
         return new JmsSubscription(

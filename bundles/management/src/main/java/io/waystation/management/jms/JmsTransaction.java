@@ -17,7 +17,7 @@ public record JmsTransaction(
         FORGET
     }
 
-    /** Reads an item of a broker's response. */
+    /** Decodes an XA branch from one list item of a broker's response. */
     public static JmsTransaction of(JmsFields item) {
         Attributes values = new Attributes(item);
         return new JmsTransaction(

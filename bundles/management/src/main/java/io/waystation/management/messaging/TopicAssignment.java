@@ -102,8 +102,9 @@ final class TopicAssignment {
     }
 
     /**
-     * Returns the settings with the most permissions, because a group from which the topic is being
-     * removed has writes disabled.
+     * Returns the topic settings to use as the template for other broker groups. It picks those
+     * with the most permissions, because writes are disabled in a group from which the topic is
+     * being removed.
      */
     private static TopicConfig model(Map<String, TopicConfig> placement) {
         return placement.values().stream()
@@ -123,11 +124,11 @@ final class TopicAssignment {
     }
 
     /**
-     * Applies the assignment to one topic. If specific groups were named, the topic is written to
-     * all of them explicitly, so an auto-created topic is no longer added to other groups
-     * automatically.
+     * Applies the assignment to one topic. If specific groups were named, the topic's settings are
+     * stored explicitly in each of them. As a result, a topic that was auto-created is no longer
+     * added to other groups automatically.
      *
-     * @return the moves; one that is not complete has an {@code obstacle}
+     * @return the moves; an incomplete move gives the reason in its {@code obstacle}
      */
     List<TopicMove> apply(String topic) {
         Map<String, TopicConfig> placement = placement(topic);
@@ -154,8 +155,8 @@ final class TopicAssignment {
     }
 
     /**
-     * Copies the topic's consumer groups to a broker group. This precedes the topic, because an
-     * unknown consumer group would be auto-created there with default settings.
+     * Copies the topic's consumer groups to a broker group. Call this before creating the topic
+     * there, or the broker would auto-create the consumer groups with default settings.
      */
     private void copyConsumerGroups(String topic, Set<String> from, String to) {
         GroupTopics target = topicsOf(to);
@@ -200,8 +201,8 @@ final class TopicAssignment {
     private String describeUnconsumed(TopicMove move) {
         GroupTopics topics = topicsOf(move.group());
         String topic = move.topic();
-        // Check scheduled and half messages first, because they move into the topic, whose messages
-        // can in turn move to retry topics.
+        // Count in the order in which messages move, so that none is missed: scheduled and half
+        // messages first, then the topic, then the retry topics.
         long pending = topics.waiting(topic);
         if (pending != 0) {
             return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";

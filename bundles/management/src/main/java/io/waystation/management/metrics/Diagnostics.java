@@ -51,7 +51,7 @@ public final class Diagnostics {
     private final Path directory;
 
     /**
-     * Creates the feature for one session.
+     * Creates the diagnostic operations for one user session.
      *
      * @param directory the log directory
      */

@@ -28,12 +28,15 @@ import java.util.stream.Stream;
 
 /**
  * Stores the metrics history in its own database. All values of one sample form one row of numbers.
- * The row's layout, which lists the series of those numbers, is stored once for all rows that share
- * it. A crash can lose the last minute. Thread-safe.
+ * A layout lists the series to which each number of a row belongs, and is stored once for all rows
+ * that share it. A crash can lose the last minute. Thread-safe.
  */
 public final class HistoryStore implements AutoCloseable {
 
-    /** Maximum number of series per sample. Series that sort after this limit are dropped. */
+    /**
+     * Maximum number of series per sample. If there are more, only the first ones in sort order are
+     * stored.
+     */
     static final int SERIES_MAX = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
@@ -174,7 +177,10 @@ public final class HistoryStore implements AutoCloseable {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Stores a new layout, and deletes the layouts that no row uses. */
+    /**
+     * Stores a new row layout, which is the list of series in a row, and deletes the layouts that
+     * no row uses.
+     */
     private void createLayout(Set<Series> series) {
         change(
                 "delete from layout where id not in (select layout from "

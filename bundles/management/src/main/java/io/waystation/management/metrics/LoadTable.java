@@ -14,16 +14,16 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The latest load of every topic, or of every consumer group. Each name costs a request, so a poll
- * covers a limited slice and the next poll continues after it. Only one thread may poll; reads are
- * thread-safe.
+ * The latest message count and rate of every topic, or of every consumer group. Each topic or group
+ * needs its own broker request, so one poll covers only a limited number of them and the next poll
+ * continues with the rest. Only one thread may poll; reads are thread-safe.
  */
 public final class LoadTable {
     static final int POLLED_MAX = 100;
 
     /**
-     * The number of polls between selections of the charted names. It is high because each new
-     * selection writes a new history layout.
+     * The number of polls after which the topics or groups to chart are selected again. It is high
+     * because each change of the selection makes {@link HistoryStore} write a new list of series.
      */
     private static final int POLLS_PER_SELECTION = 30;
 
@@ -39,7 +39,10 @@ public final class LoadTable {
         this.rank = rank;
     }
 
-    /** Refreshes the next slice of {@code names} and forgets names that are no longer listed. */
+    /**
+     * Refreshes the loads of the next batch of {@code names}, and removes the entries that are no
+     * longer in {@code names}.
+     */
     void poll(List<String> names, Function<List<String>, Map<String, Load>> request) {
         int start = position < names.size() ? position : 0;
         position = Math.min(names.size(), start + POLLED_MAX);

@@ -15,7 +15,10 @@ final class TimelineBuilder {
 
     private static final double HUNDREDTHS = 100;
 
-    /** A timeline covers at least 1/{@value} of its period, even if the history is shorter. */
+    /**
+     * Limits the trimming of leading steps without samples: a timeline always covers at least
+     * 1/{@value} of the requested period.
+     */
     private static final int SHARE_MIN = 12;
 
     private final long fromMs;

@@ -48,12 +48,17 @@ public final class TrafficSamples {
         return values;
     }
 
-    /** Returns how many groups exceed the limit of {@link #backlogs}. */
+    /**
+     * Returns the number of consumer groups that {@link #backlogs} omits because of its size limit.
+     */
     public int omittedGroups() {
         return Math.max(0, groupCount - GROUPS_MAX);
     }
 
-    /** Adds the values that the history keeps. */
+    /**
+     * Adds the values of the charted consumer groups and topics to a sample for the metrics
+     * history.
+     */
     public void addCharted(Map<Series, Double> values) {
         groups.addCharted(values, Measure.BACKLOG, Measure.GROUP_OUT);
         topics.addCharted(values, Measure.TOPIC_MESSAGES, Measure.TOPIC_IN);

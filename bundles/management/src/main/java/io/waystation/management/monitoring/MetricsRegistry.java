@@ -34,8 +34,9 @@ public final class MetricsRegistry implements AutoCloseable {
                         new ProcessorMetrics(),
                         new UptimeMetrics())
                 .forEach(binder -> binder.bindTo(registry));
-        // A collector is used instead of meters, so that the series of a deleted group vanish with
-        // the next sample. Micrometer also has no meter for a histogram that is counted elsewhere.
+        // Export the cluster metrics through a Prometheus collector rather than Micrometer meters,
+        // so that the series of a deleted group disappear with the next sample. Micrometer also
+        // cannot export a histogram whose buckets were counted elsewhere.
         MultiCollector sampled = () -> latest.get().snapshots();
         registry.getPrometheusRegistry().register(sampled);
     }

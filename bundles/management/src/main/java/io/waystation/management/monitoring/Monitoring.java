@@ -65,7 +65,10 @@ public final class Monitoring {
         this.clock = clock;
     }
 
-    /** Adds the metrics of a DR link. The source must not block. */
+    /**
+     * Sets the supplier of the disaster-recovery link states that are exported as metrics. The
+     * supplier must not block.
+     */
     public void watchLinks(Supplier<List<DisasterRecovery.LinkState>> source) {
         links = source;
     }
@@ -91,8 +94,8 @@ public final class Monitoring {
             return Optional.of("The disk of this node has stalled");
         }
         for (BrokerGroup group : sample.groups()) {
-            // Without a controller, the node of an unreachable replica is unknown, so a sole group
-            // is assumed to be local.
+            // Without a controller, a group's members are unknown while its replica is unreachable.
+            // If it is the only group, assume that it belongs to this node.
             boolean mayBeOwn =
                     group.members().contains(node)
                             || (group.members().isEmpty() && sample.groups().size() == 1);
@@ -191,7 +194,8 @@ public final class Monitoring {
         values.set(Metric.MESSAGES_OUT_TOTAL, group, statistics.outTotal());
         values.set(Metric.SEND_QUEUE_BYTES, group, statistics.sendQueueBytes());
         values.set(Metric.DISK_USED_RATIO, group, statistics.diskRatio());
-        // A replica reports 0 until it knows the term, which would look like a counter reset.
+        // Skip term 0, which a replica reports until it has received the current term. Exporting it
+        // would look like a counter reset.
         if (facts.term().number() > 0) {
             values.set(Metric.ELECTIONS_TOTAL, group, (double) facts.term().number());
         }

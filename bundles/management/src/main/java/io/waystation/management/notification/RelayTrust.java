@@ -19,14 +19,15 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trust in a mail relay whose certificate no public authority has signed. Thread-safe.
+ * The TLS trust configuration for a mail relay whose certificate is not signed by a public
+ * authority. Thread-safe.
  *
  * @param checksHostName whether the host name is verified; false for a pinned certificate, which
  *     already identifies the relay
  */
 public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
     /**
-     * Reads the setting.
+     * Creates the trust configuration from the value of the setting.
      *
      * @param text the SHA-256 fingerprint of the relay's certificate, or the absolute path of a PEM
      *     file with trusted certificates

@@ -141,7 +141,8 @@ public enum WebHookFormat {
                 new TreeMap<>(Map.of("msg_type", "text", "content", Map.of("text", text)));
         if (!secret.isEmpty()) {
             message.put("timestamp", Long.toString(now.getEpochSecond()));
-            // Unlike DingTalk, Feishu uses this string as the key, and signs no data.
+            // Feishu uses the timestamp and secret as the HMAC key and signs an empty message,
+            // unlike DingTalk.
             message.put("sign", hmac(now.getEpochSecond() + "\n" + secret, ""));
         }
         return message;

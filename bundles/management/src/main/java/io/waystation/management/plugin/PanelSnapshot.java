@@ -51,12 +51,13 @@ final class PanelSnapshot {
     }
 
     /**
-     * Charges a row to the limits and returns whether it fits. Once one row does not fit, no later
-     * row does.
+     * Counts a row against the row and character limits, and returns whether it fits. Once one row
+     * does not fit, no later row does.
      */
     private boolean fits(List<String> row) {
         rowsLeft--;
-        // An empty cell counts as one character, because a row may have any number of them.
+        // Count an empty cell as one character, so that the limit also covers a row with very many
+        // empty cells.
         row.forEach(text -> charactersLeft -= Math.max(1, text.length()));
         return !isFull();
     }

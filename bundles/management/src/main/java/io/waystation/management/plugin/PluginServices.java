@@ -21,7 +21,10 @@ import java.util.function.BiFunction;
 final class PluginServices<S, T> {
     private static final int SERVICES_MAX = 50;
 
-    /** Calls a service of the plugin with this symbolic name. */
+    /**
+     * A call to a plugin's service. The {@code plugin} argument is the symbolic name of the
+     * plugin's bundle.
+     */
     interface Call<S, T> {
         T apply(String plugin, S service) throws Exception;
     }

@@ -36,7 +36,7 @@ public final class Plugins {
     private final PluginPanels panels;
 
     /**
-     * Creates the feature for one session.
+     * Creates the plugin operations for one user session.
      *
      * @param directory this node's plugin directory, which the container watches
      */

@@ -20,8 +20,8 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Republishes one page of a quarantined tail's JMS messages. The broker tracks the progress. Not
- * thread-safe.
+ * Republishes one page of the JMS messages in a quarantined tail, which is the truncated end of a
+ * replica's log. The broker tracks the progress. Not thread-safe.
  */
 final class JmsRepublishing implements Predicate<byte[]> {
     private static final int PAGE_MESSAGES = 500;
@@ -54,8 +54,8 @@ final class JmsRepublishing implements Predicate<byte[]> {
     @Override
     public boolean test(byte[] encoded) {
         if (number == 0) {
-            // The first message identifies the tail because, unlike the tail's id, it is the same
-            // on every replica.
+            // Identify the quarantined log tail by a hash of its first message. Unlike the tail's
+            // id, the hash is the same on every replica.
             fingerprint =
                     UUID.nameUUIDFromBytes(encoded).getLeastSignificantBits() & Long.MAX_VALUE;
             firstDue = call(new JmsFields());

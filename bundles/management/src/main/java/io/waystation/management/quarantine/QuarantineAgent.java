@@ -45,7 +45,7 @@ public final class QuarantineAgent {
     private final ClusterTopology topology;
     private final LocalBroker broker;
 
-    /** The entries of one node, with their local ids. */
+    /** The quarantine entries of one node. Their ids do not include the node's name. */
     record Entries(List<QuarantinedTail> entries) {}
 
     /**
@@ -55,7 +55,10 @@ public final class QuarantineAgent {
      */
     record Page(String id, long from, boolean preview) {}
 
-    /** Creates the agent of a node; one without the broker role has an empty quarantine. */
+    /**
+     * Creates the agent for a node. On a node without the broker role, the quarantine is always
+     * empty.
+     */
     public QuarantineAgent(
             String node,
             List<String> roles,

@@ -5,8 +5,8 @@ import io.waystation.spi.replication.KeptMessage;
 import java.util.function.Predicate;
 
 /**
- * Scans one page of a quarantined tail, from a given message until the page is full. Not
- * thread-safe.
+ * Scans one page of a quarantined tail, which is the truncated end of a replica's log. The scan
+ * starts at a given message and stops when the page is full. Not thread-safe.
  */
 abstract class QuarantineScan implements Predicate<KeptMessage> {
     private final long from;

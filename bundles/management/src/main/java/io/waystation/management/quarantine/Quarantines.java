@@ -22,10 +22,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Manages the quarantines of all nodes on behalf of one operator. They hold truncated tails and
- * replaced stores. An entry is named {@code ID@NODE}, or just {@code ID} on its own node. Its
- * messages are numbered and handled in pages: each call returns the start of the next page.
- * Thread-safe.
+ * Manages the quarantines of all nodes on behalf of one operator. A node's quarantine keeps data
+ * that was taken out of use: truncated log tails and replaced stores. An entry is named {@code
+ * ID@NODE}, or just {@code ID} on its own node. Its messages are numbered and processed in pages,
+ * and each call returns the number at which the next page starts. Thread-safe.
  */
 public final class Quarantines {
 
@@ -50,7 +50,7 @@ public final class Quarantines {
     public record Overview(List<QuarantinedTail> entries, List<String> missingNodes) {}
 
     /**
-     * Creates the feature for one session.
+     * Creates the quarantine operations for one user session.
      *
      * @param nodes supplies the ids of the cluster's nodes
      */
@@ -100,7 +100,9 @@ public final class Quarantines {
         try {
             List<QuarantinedTail> entries =
                     (isLocal ? local.list() : calls.call(node, QuarantineAgent.LIST, "")).entries();
-            // Nodes number their stores independently, so a bare id could hit the wrong one.
+            // Append the node name to each id, except for this node's truncated tails. Nodes number
+            // their quarantined stores independently, so an unqualified id could select another
+            // node's store.
             return new Overview(
                     entries.stream()
                             .map(
@@ -226,8 +228,9 @@ public final class Quarantines {
     }
 
     /**
-     * Runs a request on the node that the id names. A local request bypasses the size limit of node
-     * calls.
+     * Runs a request on the node named in the entry id, or on this node if the id names none. A
+     * local request calls the handler directly, so the size limit for messages between nodes does
+     * not apply.
      */
     private <Q, R> R onNode(
             String id, NodeCall<Q, R> call, Function<Q, R> handler, Function<String, Q> request) {

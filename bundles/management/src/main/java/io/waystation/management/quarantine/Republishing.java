@@ -27,9 +27,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Republishes one page of a quarantined tail. Each message keeps its producer-assigned id, which
- * detects duplicates from an earlier attempt or from the producer's own retry. No progress is
- * persisted. Not thread-safe.
+ * Republishes one page of a quarantined log tail. Each message keeps its producer-assigned id. The
+ * id is used to skip messages that an earlier attempt or the producer's own retry has already
+ * stored. No progress is persisted. Not thread-safe.
  */
 final class Republishing extends QuarantineScan {
     /** The message property that holds the id of the source tail. */
@@ -129,13 +129,13 @@ final class Republishing extends QuarantineScan {
             };
         }
         if (isReturned) {
-            // The broker creates retry and dead-letter topics on demand, and a retry may be
-            // delivered early.
+            // Retries and dead letters need no further checks. The broker creates their topics on
+            // demand, and it is acceptable to deliver a retry early.
             return null;
         }
         if (message.dueMs() > nowMs) {
-            // A scheduled message cannot be found by its id, so a repeated command would duplicate
-            // it.
+            // Skip a message that is not due yet. A scheduled message cannot be looked up by its
+            // id, so republishing twice would duplicate it.
             return Result.NOT_DUE;
         }
         return topics.containsKey(topic) ? null : Result.WITHOUT_TOPIC;
@@ -171,8 +171,8 @@ final class Republishing extends QuarantineScan {
     }
 
     /**
-     * Returns whether the message is already stored. All delivery attempts share the message's id,
-     * so an earlier retry does not count.
+     * Returns whether the message is already stored. All delivery attempts of a message have the
+     * same id, so in a retry topic a stored copy from an earlier attempt is not a match.
      */
     private boolean isStored(StoredMessage stored, String id, boolean isHalf) {
         String topic = stored.topic();
@@ -189,8 +189,8 @@ final class Republishing extends QuarantineScan {
         Map<String, String> properties = MessageProperties.toMap(stored.propertiesBytes());
         properties.keySet().removeAll(DEFERRING_PROPERTIES);
         if (isHalf) {
-            // The properties name the producer group, which resolves the transaction in a later
-            // check.
+            // Store it as a half message again. The broker later resolves it with a transaction
+            // check to the producer group that the properties name.
             properties.put(PropertyName.TRANSACTION_PREPARED, "true");
         }
         properties.put(PropertyName.UNIQ_KEY, id);

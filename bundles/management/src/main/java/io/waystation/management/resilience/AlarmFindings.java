@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Turns the alarms of nodes and replicas into findings. An alarm is an error unless its kind is
- * known to leave the service and the redundancy intact, so that a new kind is never ignored.
+ * Converts the alarms of nodes and replicas to findings. An alarm counts as an error unless its
+ * kind is listed as harmless to availability and redundancy. A newly added kind is therefore never
+ * ignored.
  */
 final class AlarmFindings {
     private static final Set<String> ADVISORY =
@@ -36,8 +37,8 @@ final class AlarmFindings {
                     "UNREAD_EXPIRING");
 
     /**
-     * The alarm kinds that the master repeats for an hour after the repair. Their subject is the
-     * affected node.
+     * The alarm kinds that the master keeps reporting for an hour after the affected replica was
+     * repaired. The subject of such an alarm is that replica's node.
      */
     private static final Set<String> REPEATED_BY_MASTER =
             Set.of("REPLICA_DAMAGED", "REPLICA_DIVERGED");

@@ -39,8 +39,8 @@ public record GroupLayout(
     }
 
     /**
-     * Returns the minimum number of replicas that store an acknowledged message, unless the group
-     * degrades.
+     * Returns the number of replicas that must store a message before it is acknowledged. A group
+     * that is configured to degrade may use fewer while replicas are missing.
      */
     int copies() {
         if (isRaft()) {

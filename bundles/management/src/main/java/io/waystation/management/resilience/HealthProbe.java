@@ -13,7 +13,10 @@ import org.osgi.service.component.annotations.Reference;
 import java.time.Duration;
 import java.util.List;
 
-/** Responds to the resilience check. Runs on every node. Thread-safe. */
+/**
+ * Reports this node's zone, roles and voter state to the node that runs a resilience check. Runs on
+ * every node. Thread-safe.
+ */
 @Component(
         service = {},
         immediate = true)

@@ -134,7 +134,8 @@ public final class LayoutReader {
                         Health.UNREACHABLE,
                         isEligible);
             }
-            // The first release does not respond to probes, so assume its default roles.
+            // A node that supports only feature level 1 cannot respond to probes. Treat it as up,
+            // with the default roles of that release.
             boolean isFirstRelease =
                     upgrade.status(Set.of()).nodes().stream()
                             .anyMatch(node -> node.node().equals(id) && node.supportedLevel() == 1);
@@ -170,7 +171,8 @@ public final class LayoutReader {
         reported.values().forEach(options::putAll);
         options.putAll(reported.getOrDefault(group.master(), Map.of()));
         options.putAll(record.options());
-        // The replicas of a mirror site publish no route, but they report to their controller.
+        // Use the replicas' reports to the controller to tell which are running, because replicas
+        // at a disaster-recovery mirror site do not register with the name servers.
         List<String> inSync =
                 group.replicas().stream()
                         .filter(

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The difference between a layout and its repaired form.
+ * The changes that turn the cluster's current layout into the repaired target layout.
  *
  * @param handOvers the handovers that would balance the current masters
  */
@@ -53,8 +53,9 @@ record Repair(ClusterLayout current, ClusterLayout target, List<HandOver> handOv
     }
 
     /**
-     * Returns the changes of the configuration document that are safe now. A group's options wait
-     * until its new replicas are in sync, because raising them earlier would stop writes.
+     * Returns the changes to the configuration document that can safely be applied now. Changes to
+     * a group's options are deferred until its new replicas are in sync, because stricter options
+     * would stop writes before then.
      */
     Map<String, Optional<String>> dueChanges() {
         Map<String, Optional<String>> changes = new TreeMap<>();
@@ -81,7 +82,10 @@ record Repair(ClusterLayout current, ClusterLayout target, List<HandOver> handOv
                 .anyMatch(group -> RepairPlanner.isInTwoZones(target, group));
     }
 
-    /** Returns whether a group in two zones gets {@code minZones} for the first time. */
+    /**
+     * Returns whether the operator has to choose a {@code belowMinZones} policy. This is the case
+     * if the repair raises {@code minZones} above 1 for a group that spans exactly two zones.
+     */
     boolean needsZoneChoice() {
         return target.groups().stream()
                 .anyMatch(

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Computes the most resilient layout that the existing nodes allow. It never removes a replica or
- * changes a strategy. Deterministic, and a repaired layout is a fixed point.
+ * changes a strategy. The result is deterministic, and repairing an already repaired layout changes
+ * nothing.
  */
 final class RepairPlanner {
     private static final int REPLICAS_MIN = 3;
@@ -47,7 +48,10 @@ final class RepairPlanner {
                 healthy, planner.voters(), layout.groups().stream().map(planner::repair).toList());
     }
 
-    /** Returns whether {@code belowMinZones} decides what a group does after the loss of a zone. */
+    /**
+     * Returns whether a group spans exactly two zones and requires more than one. After the loss of
+     * a zone, the {@code belowMinZones} option decides whether such a group accepts writes.
+     */
     static boolean isInTwoZones(ClusterLayout layout, GroupLayout group) {
         return group.minZones() > 1 && layout.zoneCount(group.members()) == 2;
     }

@@ -118,8 +118,8 @@ public final class Resilience {
     }
 
     /**
-     * Starts the steps that are due, unless a node is unreachable, and returns the plan as it was
-     * before them.
+     * Starts the repair steps that can run now, unless a node is unreachable. Returns the plan that
+     * was computed before these steps started.
      */
     private RepairPlan advance(String belowMinZones) {
         GroupReader.Reading reading = reader.readGroups();

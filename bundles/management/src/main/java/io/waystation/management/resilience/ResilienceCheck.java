@@ -59,8 +59,9 @@ public final class ResilienceCheck {
     }
 
     /**
-     * Appends a remedy to each error. A repair is suggested only if it removes the error and no
-     * current fault explains the error.
+     * Appends a remedy to each error. If an error is caused by a node or replica that is currently
+     * faulty, the remedy is to fix that fault. Otherwise a cluster repair is suggested, provided
+     * that it would remove the error.
      */
     private List<Finding> withRemedies(List<Finding> losses) {
         if (hasNoError(losses)) {
@@ -197,8 +198,8 @@ public final class ResilienceCheck {
     }
 
     /**
-     * Returns whether, without the lost nodes, the group keeps a master that rejects writes because
-     * of {@code belowMinZones}.
+     * Returns whether, after the given nodes are lost, the group still has a master but rejects
+     * writes because of {@code belowMinZones}.
      */
     private boolean pausesWrites(GroupLayout group, Set<String> lost) {
         List<String> left = without(group.inSync(), lost);
@@ -210,8 +211,8 @@ public final class ResilienceCheck {
     }
 
     /**
-     * Returns whether the lost nodes are the only ones in sync, or can acknowledge a message
-     * without any other node.
+     * Returns whether losing the given nodes can lose acknowledged messages. This is the case if
+     * they are the only in-sync replicas, or if they alone suffice to acknowledge a message.
      */
     private static boolean losesMessages(GroupLayout group, Set<String> lost) {
         long replicas = group.members().stream().filter(lost::contains).count();

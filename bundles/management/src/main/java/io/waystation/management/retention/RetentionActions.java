@@ -13,9 +13,9 @@ import io.waystation.management.connect.Cluster;
 import io.waystation.wire.body.BrokerData;
 
 /**
- * An operator's retention actions. They go to a group's master and need no controller. Thread-safe.
- * All methods throw a {@link ManagementException}: NOT_FOUND for an unknown group, FAILED if it has
- * no master or the master refuses.
+ * Runs an operator's retention actions. They are sent directly to a broker group's master and do
+ * not need the controller. Thread-safe. All methods throw a {@link ManagementException}: NOT_FOUND
+ * for an unknown group, FAILED if it has no master or the master refuses.
  */
 public final class RetentionActions {
 
@@ -67,7 +67,10 @@ public final class RetentionActions {
                 });
     }
 
-    /** Confirms that the master's clock is correct, which resumes paused age retention. */
+    /**
+     * Confirms that the master's clock is correct. This resumes time-based retention if it was
+     * paused.
+     */
     @Endpoint(
             route = "POST /broker-groups/{name}/retention/resume",
             action = "RESUME_RETENTION",

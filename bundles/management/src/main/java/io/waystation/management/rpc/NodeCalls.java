@@ -38,10 +38,10 @@ import java.util.stream.Stream;
 /**
  * Sends and serves {@link NodeCall}s. Runs on every node. Thread-safe.
  *
- * <p>A request is delivered at most once. The transport authenticates nodes by the cluster secret;
- * the calling node authorizes its user. Without a secret any local process could pose as a node, so
- * only {@linkplain NodeCall#readOnly read-only} calls are served. A node of an earlier release does
- * not open the channel, so nothing is sent to it.
+ * <p>A request is delivered at most once. The transport authenticates nodes with the cluster
+ * secret, and the calling node is responsible for authorizing its user. Without a secret any local
+ * process could pose as a node, so only {@linkplain NodeCall#readOnly read-only} calls are served.
+ * A node of an earlier release does not open the channel, so nothing is sent to it.
  */
 @Component(
         service = NodeCalls.class,
@@ -101,7 +101,10 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
         channel.complete(transport.open("management-calls", this));
     }
 
-    /** Starts the management service, if nothing has needed it yet. */
+    /**
+     * Activates the components that register call handlers. This starts the management service if
+     * it is not running yet.
+     */
     public static void activateHandlers(BundleContext container) {
         try {
             ServiceReference<?>[] found =
@@ -186,7 +189,8 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
     public void received(NodeId from, ByteBuffer message) {
         byte[] bytes = new byte[message.remaining()];
         message.get(bytes);
-        // The I/O thread also carries heartbeats, so it does not parse JSON.
+        // Parse and dispatch on another thread, because the I/O thread also carries heartbeats and
+        // must not be delayed.
         Thread.startVirtualThread(() -> dispatch(from, bytes));
     }
 

@@ -33,7 +33,10 @@ public final class ConsoleSynchronizer implements AutoCloseable {
     /** Maximum number of audit records of all nodes together. They take a few hundred megabytes. */
     private static final int AUDIT_RECORDS_MAX = 1_000_000;
 
-    /** The interval, which limits how long an audit record of another node takes to arrive. */
+    /**
+     * The interval between audit log exchanges. It limits how long a record from another node takes
+     * to arrive.
+     */
     private static final long EXCHANGE_INTERVAL_MS = 3_000;
 
     private static final long CLOSE_S_MAX = 10;
@@ -104,7 +107,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
      * @param afterExchange runs after each exchange
      */
     void start(Runnable afterExchange) {
-        // The task reads accounts and settings, so let it start from current ones.
+        // Refresh the accounts and settings first, because the periodic task reads them.
         thread.execute(keyValues::refreshIfPossible);
         Future<?> unused =
                 thread.scheduleWithFixedDelay(

@@ -32,8 +32,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs scheduled backups, the import of restored settings and a DR link's pairing and settings
- * exchange, with or without a console. On a node that needs none of them it starts nothing.
+ * Runs the background tasks that protect data, with or without a console: scheduled backups, the
+ * import of restored settings, and the pairing and settings exchange of a disaster-recovery link.
+ * It starts nothing on a node that needs none of these.
  */
 @Component(
         service = {},

@@ -9,8 +9,9 @@ import io.waystation.spi.transport.NodeTransport;
 import java.nio.ByteBuffer;
 
 /**
- * Chooses the node that sends notifications and runs periodic tasks: the first by name among the
- * connected consoles, or among the other nodes if no console is connected. Thread-safe.
+ * Chooses the single node that sends notifications and runs periodic tasks. Among the connected
+ * nodes that run a console, the one whose name sorts first is chosen. If there are none, the same
+ * rule applies to the nodes without a console. Thread-safe.
  */
 final class DutyElection implements ChannelListener, AutoCloseable {
     private final NodeTransport transport;
@@ -18,8 +19,9 @@ final class DutyElection implements ChannelListener, AutoCloseable {
     private final boolean hasConsole;
 
     /**
-     * A channel that carries no messages. Its connections reveal the peers that, like this node,
-     * have a console or have none.
+     * A channel that carries no messages and is used only to classify peers. Nodes with a console
+     * and nodes without one open different channels, so a peer that is connected here is of the
+     * same kind as this node.
      */
     private final NodeChannel sameKind;
 
@@ -30,9 +32,13 @@ final class DutyElection implements ChannelListener, AutoCloseable {
         sameKind = transport.open(hasConsole ? "duty-console" : "duty-api", this);
     }
 
-    /** Returns whether a node whose management service is connected takes precedence. */
+    /**
+     * Returns whether another node takes precedence over this one in the election. That node's
+     * management service must be connected.
+     */
     boolean yieldsTo(NodeId node) {
-        // In a release without node calls, only consoles run the management service.
+        // A node that does not serve node calls runs an older release. It must have a console,
+        // because in that release only consoles run the management service.
         boolean isPeer =
                 sameKind.isConnected(node) || (hasConsole && !calls.isReachable(node.value()));
         return isPeer ? node.compareTo(transport.self()) < 0 : !hasConsole;

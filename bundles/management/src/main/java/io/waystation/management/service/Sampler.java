@@ -89,7 +89,8 @@ final class Sampler implements AutoCloseable {
     }
 
     /**
-     * Takes a sample immediately, and then in the middle of each step so that jitter skips no step.
+     * Takes a sample immediately. Later samples are taken in the middle of each ten-second
+     * interval, so that timer jitter leaves no interval without a sample.
      */
     void start() {
         thread.execute(this::sample);
@@ -101,8 +102,8 @@ final class Sampler implements AutoCloseable {
 
     private void sample() {
         long nowMs = clock.millis();
-        // After a process pause the executor runs all missed executions, so skip those in the same
-        // step.
+        // Take at most one sample per interval. After a process pause, the executor runs all missed
+        // executions in quick succession.
         if (Resolution.FINE.stepOf(nowMs) == Resolution.FINE.stepOf(sampledMs)) {
             return;
         }
@@ -118,8 +119,8 @@ final class Sampler implements AutoCloseable {
     }
 
     /**
-     * Takes one sample. Alarms are evaluated before the history is written, because the full disk
-     * may be this node's.
+     * Takes one sample. Alarms are evaluated before the history is written, so that they are still
+     * raised if the write fails because this node's disk is full.
      */
     private void takeSample(long nowMs) {
         Map<String, List<ReplicaFacts>> reports;

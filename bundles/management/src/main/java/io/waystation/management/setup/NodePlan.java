@@ -175,8 +175,8 @@ record NodePlan(Map<String, String> now) {
      * @param names the names of all nodes
      */
     JoinToken joinToken(List<String> voters, List<String> names) {
-        // The joining node is seeded with an odd number of voters, and learns the other nodes from
-        // them.
+        // Use an odd number of voters as seed nodes. The joining node discovers the other nodes
+        // through them.
         List<String> first = voters.subList(0, (voters.size() - 1) | 1);
         List<String> ids =
                 first.stream().map(node -> node.substring(0, node.indexOf('@'))).toList();
@@ -188,8 +188,8 @@ record NodePlan(Map<String, String> now) {
             settings.put("tls.mode", of("tls.mode"));
         }
         settings.put("controller.voters", String.join(",", ids));
-        // The joining node is assigned replicas later by command. Until then it needs only the
-        // groups' names.
+        // Assign every group to the first seed node, as a placeholder. The joining node needs only
+        // the groups' names until an operator adds replicas to it.
         settings.put(
                 GROUPS,
                 String.join(

@@ -27,8 +27,8 @@ import java.util.TreeMap;
  */
 public final class NodeSetup {
 
-    // Both actions only read or write the settings file, which the node's operating-system user can
-    // do anyway.
+    // The node's operating-system user may run SET_UP_NODE and INVITE_NODE. They only read or write
+    // the settings file, which that user can access anyway.
     public static final Action SET_UP_NODE =
             Action.of("SET_UP_NODE", Role.ADMINISTRATOR)
                     .previewedBy(Role.ADMINISTRATOR)
@@ -37,8 +37,8 @@ public final class NodeSetup {
             Action.of("INVITE_NODE", Role.ADMINISTRATOR).allowedForLocalUser();
 
     /**
-     * The file in which the launcher keeps settings that failed to start. Its first line holds the
-     * reason.
+     * The file in which the launcher saves settings with which the node failed to start. Its first
+     * line holds the reason.
      */
     private static final String REFUSED = "etc/waystation.properties.refused";
 
@@ -50,7 +50,7 @@ public final class NodeSetup {
     private final NodeTls tls;
 
     /**
-     * Creates the feature for one session.
+     * Creates the setup wizard for one user session.
      *
      * @param data this node's data directory
      */

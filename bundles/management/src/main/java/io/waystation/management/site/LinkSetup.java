@@ -43,7 +43,9 @@ public record LinkSetup(LocalSettings settings, Path data) {
     /** The request that makes a node part of a site. */
     record Assignment(String site, TokenCipher.Sealed token) {}
 
-    /** Serves the calls of the node that pairs the site. */
+    /**
+     * Registers the handlers through which the node that runs a site pairing configures this node.
+     */
     public void serve(NodeCalls calls) {
         calls.serve(DESCRIBE, _ -> describe());
         TokenCipher cipher = new TokenCipher();

@@ -103,7 +103,10 @@ public final class SitePairing {
                 });
     }
 
-    /** Makes this cluster the mirror site, or this node the witness. */
+    /**
+     * Applies a pairing token, which makes this cluster the mirror site or this node the
+     * disaster-recovery witness.
+     */
     @Endpoint(
             route = "POST /dr/join",
             action = "PAIR_SITES",

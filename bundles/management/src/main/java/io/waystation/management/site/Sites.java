@@ -128,24 +128,30 @@ public final class Sites {
     }
 
     /**
-     * Returns whether a link runs on this node. Without one, the other methods fail with NOT_FOUND.
+     * Returns whether a disaster-recovery link runs on this node. Without one, the other methods
+     * fail with NOT_FOUND.
      */
     public boolean isLinked() {
         return container.getServiceReference(DisasterRecovery.class) != null;
     }
 
-    /** Returns the link of every group. */
+    /** Returns the state of the disaster-recovery link for each broker group. */
     public List<Link> status() {
         return context.read(
                 SEE_SITES, () -> withLink(link -> link.status().stream().map(Link::of).toList()));
     }
 
-    /** Makes a site the primary without loss, for one group or, if the name is empty, for all. */
+    /**
+     * Makes a site the primary without losing messages. Applies to one broker group, or to all if
+     * {@code group} is empty.
+     */
     public List<Report> switchover(String site, String group) {
         return move(SWITCH_OVER, site, group, (link, name) -> link.switchover(name, site));
     }
 
-    /** Describes a {@link #failover} as of the link's latest poll. */
+    /**
+     * Previews a {@link #failover}, based on the state that the disaster-recovery link last polled.
+     */
     public List<FailoverPreview> previewFailover(String site, String group) {
         return context.preview(
                 FAIL_OVER,
@@ -158,7 +164,10 @@ public final class Sites {
                                                 .toList()));
     }
 
-    /** Promotes the copy at a site, for one group or, if the name is empty, for all. */
+    /**
+     * Promotes the mirror at a site to primary. Applies to one broker group, or to all if {@code
+     * group} is empty.
+     */
     public List<Report> failover(String site, String group) {
         return move(FAIL_OVER, site, group, (link, name) -> link.failover(name, site));
     }

@@ -56,8 +56,8 @@ public final class Controller {
     }
 
     /**
-     * Returns the controller's view, including the last replica reports that a majority of the
-     * voters has received.
+     * Returns the controller leader's view, together with the last replica reports collected from a
+     * majority of the voters.
      */
     public Optional<ControllerView> wideView() {
         return call(MastershipAdmin.class, MastershipAdmin::quorumView);
@@ -176,9 +176,10 @@ public final class Controller {
 
     /**
      * Subscribes a listener to the controller's state, now or as soon as the controller has
-     * started. A refresh throws FAILED until then, and while the controller has no leader.
+     * started. Refreshing the subscription throws FAILED until then, and while the controller has
+     * no leader.
      *
-     * @param name what the listener keeps current, for the log
+     * @param name a description of the data that the listener maintains, used in log messages
      */
     public Subscription subscribe(String name, MetadataListener listener) {
         return new MetadataTracker(context, name, listener);

@@ -160,7 +160,10 @@ public final class H2Database implements AutoCloseable {
         return alarms;
     }
 
-    /** Returns the alarms about damage to this database and to the copies of its content. */
+    /**
+     * Returns the alarms about damage to the database file and to the files that hold copies of its
+     * content.
+     */
     public NodeAlarmSource alarms() {
         return alarms;
     }

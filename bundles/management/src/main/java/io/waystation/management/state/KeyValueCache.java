@@ -29,8 +29,9 @@ import java.util.function.Function;
  * go to the authoritative copy in the controller. Reads use the cache, so they work while the
  * controller has no leader. On a standalone node the cache is the only copy. Thread-safe.
  *
- * <p>A change is fsynced before it takes effect, to a {@link KeyValueFile} and then to H2. The
- * previous release reads and writes only H2, so the higher revision applies at startup.
+ * <p>A change is fsynced to a {@link KeyValueFile} before it takes effect, and is then also written
+ * to the H2 database. The previous release reads and writes only H2, so either copy can be the
+ * newer one. At startup, the copy with the higher revision is used.
  */
 public final class KeyValueCache implements AutoCloseable {
 
@@ -51,7 +52,10 @@ public final class KeyValueCache implements AutoCloseable {
     private volatile KeyValues current;
     private volatile Consumer<Set<String>> onClusterChange = _ -> {};
 
-    /** Whether the latest snapshot was empty, so that the cached values were offered instead. */
+    /**
+     * Whether this node is importing its cached values into the cluster, because the controller's
+     * store was still empty in the latest snapshot.
+     */
     private volatile boolean isImporting;
 
     /**
@@ -59,7 +63,10 @@ public final class KeyValueCache implements AutoCloseable {
      * has no leader.
      */
     public interface Source {
-        /** Subscribes a listener to the state that contains the store. Does not block. */
+        /**
+         * Subscribes a listener to the controller's state, which contains the key-value store. Does
+         * not block.
+         */
         Subscription subscribe(MetadataListener listener);
 
         /**
@@ -118,7 +125,8 @@ public final class KeyValueCache implements AutoCloseable {
 
     private void apply(KeyValues shared, Source cluster) {
         synchronized (this) {
-            // One step with the installation, so that an empty store never replaces a local change.
+            // Check and install under the same lock, so that an empty snapshot never overwrites a
+            // concurrent local change.
             isImporting = shared.revision() == 0 && current.revision() > 0;
             if (!isImporting) {
                 install(shared);
@@ -275,7 +283,8 @@ public final class KeyValueCache implements AutoCloseable {
         if (verified.isPresent() && verified.get().revision() >= rows.revision()) {
             if (!verified.get().equals(rows)) {
                 LOG.warn("Users and settings in H2 are damaged or old; using {}", file.path());
-                // Older rows are normal after a crash between the two writes.
+                // Raise an alarm only if the H2 copy is missing or damaged. An older revision in H2
+                // is normal after a crash between writing the file and writing H2.
                 if (rows.revision() == 0) {
                     reportRows("was missing or empty: this node's audit records are lost");
                 } else if (rows.revision() == verified.get().revision()
@@ -291,7 +300,7 @@ public final class KeyValueCache implements AutoCloseable {
                 writeFile(rows);
             }
         } catch (ManagementException e) {
-            // A full disk must not prevent the start.
+            // Only log the failure, because a full disk must not prevent the node from starting.
             LOG.warn("{}", e.getMessage());
         }
         return rows;

@@ -17,11 +17,12 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Accounts, tokens, client users and console settings in one file that is replaced atomically. H2
- * has no checksums for values, and a power failure can damage even rows that were fsynced.
+ * Stores accounts, tokens, client users and console settings in one checksummed file that is
+ * replaced atomically. The H2 database alone is not sufficient: it has no checksums for values, and
+ * a power failure can damage even rows that were fsynced. Not thread-safe.
  *
- * <p>Big-endian: version (int8, 1), revision (int64), count (int32), each key and value in modified
- * UTF-8, and the CRC-32C of all that (int32). Not thread-safe.
+ * <p>The format is big-endian: version (int8, currently 1), revision (int64), entry count (int32),
+ * each key and value in modified UTF-8, and the CRC-32C of all preceding bytes (int32).
  */
 record KeyValueFile(Path path) {
     private static final int VERSION = 1;

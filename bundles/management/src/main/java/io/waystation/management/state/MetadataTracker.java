@@ -13,9 +13,9 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * Keeps a listener subscribed to the controller's state while the controller's service comes and
- * goes. A static reference would not do, because brokers need some listeners before and without the
- * controller. Thread-safe.
+ * Keeps a listener subscribed to the controller's state while the controller's OSGi service is
+ * registered and unregistered. A mandatory service reference cannot be used, because brokers depend
+ * on some of the listening components even while no controller is running. Thread-safe.
  */
 final class MetadataTracker implements Subscription {
     private final ServiceTracker<MetadataSource, Subscription> tracker;

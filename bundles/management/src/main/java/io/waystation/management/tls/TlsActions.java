@@ -22,8 +22,8 @@ import java.util.List;
 public final class TlsActions {
     public static final Action SEE_TLS = Action.of("SEE_TLS", Role.VIEWER);
 
-    // The node's operating-system user may run both actions, because it can read and replace the
-    // TLS files anyway.
+    // The node's operating-system user may run the actions that change TLS, because that user can
+    // read and replace the TLS files anyway.
     public static final Action SET_TLS_MODE =
             Action.of("SET_TLS_MODE", Role.ADMINISTRATOR).allowedForLocalUser();
     public static final Action ROTATE_CA =

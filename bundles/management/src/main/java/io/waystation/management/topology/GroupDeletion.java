@@ -26,9 +26,10 @@ import java.util.stream.Collectors;
  * Deletes a broker group without losing an acknowledged message: the group first refuses new
  * messages, and only then is its backlog counted.
  *
- * @param force whether unconsumed messages may be discarded. A group that reports JMS data is still
- *     refused, as is an unreachable JMS home. Any other unreachable group is deleted unchecked,
- *     with a warning, because a restore or a mirror may have put JMS data there
+ * @param force whether unconsumed messages may be discarded. Even then, deletion is refused if the
+ *     group reports JMS data, or if it is the designated group for JMS data and is unreachable. Any
+ *     other unreachable group is deleted without a check. That produces a warning, because a
+ *     restore or a disaster-recovery mirror may have put JMS data there
  */
 record GroupDeletion(
         TopologyAccess access, Admin admin, Topics topics, String name, boolean force) {

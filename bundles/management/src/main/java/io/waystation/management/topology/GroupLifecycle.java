@@ -16,8 +16,9 @@ import io.waystation.spi.topology.GroupDefinition;
 import java.util.List;
 
 /**
- * Creates, moves and deletes broker groups on behalf of one operator. Thread-safe. A change throws
- * INVALID with the failed preconditions that its preview lists.
+ * Creates, moves and deletes broker groups on behalf of one operator. Thread-safe. If a
+ * precondition of a change fails, the method throws INVALID. The change's preview lists the same
+ * failed preconditions.
  */
 public final class GroupLifecycle {
     public static final Action CREATE_BROKER_GROUP =

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Plans the nodes and the port of a broker group against one state of the controller. */
+/**
+ * Chooses the nodes and the port of a broker group, based on one snapshot of the controller's
+ * state.
+ */
 record GroupPlacement(TopologyAccess access, ControllerState state) {
     private static final int DEFAULT_REPLICAS = 3;
     private static final int DEFAULT_MIN_IN_SYNC = 2;
@@ -44,8 +47,8 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
                         offset(group, members, port),
                         GroupDefinition.Origin.CREATED,
                         false);
-        // The option is set explicitly, because the node settings of a cluster that started with
-        // one node specify 1.
+        // Set minInSync explicitly for the new group. Otherwise it would inherit the node setting,
+        // which is 1 in a cluster that started with a single node.
         String minInSync = Integer.toString(Math.min(DEFAULT_MIN_IN_SYNC, members.size()));
         List<Step> steps = new ArrayList<>(List.of(Kind.CREATE_GROUP.with(name, strategy)));
         if (strategy.equals("sync")) {

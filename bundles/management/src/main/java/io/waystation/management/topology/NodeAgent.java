@@ -33,7 +33,7 @@ public final class NodeAgent {
     /** The reasons why a replica could not start; empty if it could. */
     public record Findings(List<String> problems) {}
 
-    /** The zone and roles of a node from its next start on. */
+    /** The zone and roles that a node will have after its next start. */
     public record Profile(String zone, List<String> roles) {}
 
     private final BundleContext container;
@@ -98,7 +98,7 @@ public final class NodeAgent {
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
-        // The single strategy is excluded, because it neither replicates nor reports to the
+        // Exclude the strategy named "single", because it neither replicates nor reports to the
         // controller.
         names.remove("single");
         return names;

@@ -23,7 +23,8 @@ import java.util.Set;
 
 /**
  * Shows the topology, and changes and decommissions nodes, on behalf of one operator. Thread-safe.
- * A change throws INVALID with the failed preconditions that its preview lists.
+ * If a precondition of a change fails, the method throws INVALID. The change's preview lists the
+ * same failed preconditions.
  */
 public final class NodeLifecycle {
     public static final Action CHANGE_NODE =
@@ -128,8 +129,9 @@ public final class NodeLifecycle {
     }
 
     /**
-     * Returns the id of a listed node. It does not consult the topology, because a node that was
-     * retired before feature level 2 has never registered there.
+     * Returns the id of the named node, or throws NOT_FOUND. It searches the node list rather than
+     * the controller's topology, because a node that was retired before the upgrade to feature
+     * level 2 has never registered in the topology.
      */
     private NodeId known(String name) {
         if (nodes.list().stream().noneMatch(node -> node.id().equals(name))) {

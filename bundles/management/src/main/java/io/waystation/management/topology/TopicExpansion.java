@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Adds the cluster's topics to one broker group, and leaves them wherever else they are. Not
+ * Adds the cluster's topics to one broker group, without removing them from any other group. Not
  * thread-safe.
  */
 final class TopicExpansion {
@@ -26,7 +26,9 @@ final class TopicExpansion {
     private final List<Step> steps = new ArrayList<>();
     private final List<String> obstacles = new ArrayList<>();
 
-    /** The groups that each added topic will be in; empty for all of them. */
+    /**
+     * For each topic to add, the broker groups that will host it. An empty set means all groups.
+     */
     private final Map<String, Set<String>> targets = new TreeMap<>();
 
     TopicExpansion(Admin admin, Topics topics, JmsManagement jms, GroupDefinition group) {
@@ -49,8 +51,8 @@ final class TopicExpansion {
         }
         boolean usesJms =
                 groups.stream().anyMatch(each -> admin.topicsOf(each).drainStatus().hasJmsData());
-        // Topics linked to JMS are skipped, because a bridge reads its topic in the JMS home group
-        // only.
+        // Skip topics that are linked to a JMS destination, because the JMS bridge reads a topic
+        // only in the broker group that stores the JMS data.
         List<String> linked =
                 usesJms
                         ? jms.destinations().stream().map(JmsDestination::rocketmqTopic).toList()

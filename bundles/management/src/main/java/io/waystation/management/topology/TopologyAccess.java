@@ -90,7 +90,10 @@ public record TopologyAccess(
                                                 + state.topology().nodes().keySet()));
     }
 
-    /** Turns a failed input check of the SPI or the controller into INVALID. */
+    /**
+     * Returns the supplier's result. If the SPI or the controller rejects an argument, the
+     * exception is rethrown as a {@link ManagementException} with reason INVALID.
+     */
     static <T> T validated(Supplier<T> value) {
         try {
             return value.get();

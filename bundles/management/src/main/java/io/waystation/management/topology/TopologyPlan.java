@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  * @param obstacles the failed preconditions; empty if the change is possible
  */
 public record TopologyPlan(List<Step> steps, List<String> obstacles) {
-    /** The kinds of step. The names are part of the API and key the console's translations. */
+    /**
+     * The kinds of step. The names are part of the API, and are also the keys of the console's
+     * translations.
+     */
     public enum Kind {
         CREATE_GROUP("Create broker group %s with strategy %s."),
         MIN_IN_SYNC("Set minInSync to %s."),

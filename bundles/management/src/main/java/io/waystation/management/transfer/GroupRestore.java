@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Carries groups that were created at run time through a backup and a restore. Thread-safe; blocks.
+ * Saves the definitions of broker groups that were created at run time in a backup, and re-creates
+ * those groups after a restore. Thread-safe; calls block.
  */
 record GroupRestore(Controller controller) {
     /** Returns each group's members as values of the configuration document. */
@@ -46,7 +47,9 @@ record GroupRestore(Controller controller) {
         }
         for (RestoredGroup group : RestoredGroup.read(file)) {
             Topology topology = controller.view().map(view -> view.state().topology()).orElse(null);
-            // Wait until the configured groups exist, because one of them must become the JMS home.
+            // Wait until the groups from the node settings exist, so that one of them, and not a
+            // restored group, is chosen to store the JMS data. The restored group's nodes must also
+            // have registered.
             if (topology == null
                     || topology.jmsHome() == null
                     || !topology.nodes().keySet().containsAll(group.members())) {

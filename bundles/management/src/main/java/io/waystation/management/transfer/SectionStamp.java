@@ -34,10 +34,12 @@ record SectionStamp(long version, String digest) {
     }
 
     /**
-     * Returns the stamp of the current values. A site that has never exchanged them stays at
-     * version 0, so a new or rebuilt site cannot overwrite the other.
+     * Returns the stamp for the current values, with a new version if they have changed. A site
+     * that has never exchanged this section stays at version 0, so that a new or rebuilt site
+     * cannot overwrite the other site's values.
      *
-     * @param isFounder whether this is the primary, and the other site is at version 0
+     * @param isFounder whether this site is the primary and the other site is at version 0; only
+     *     then does this site advance from version 0
      */
     SectionStamp advance(Map<String, String> current, boolean isFounder, long nowMs) {
         SectionStamp next = of(Math.max(version + 1, nowMs), current);

@@ -29,15 +29,16 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
 /**
- * Writes users and settings into a backup, and imports those of a restored one. Thread-safe;
- * blocks.
+ * Writes users and settings into a backup, and imports them from a restored backup. Thread-safe;
+ * calls block.
  */
 public final class SettingsBackup {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
 
     /**
-     * The keys that record which cluster has imported a part of the backup. They prevent a second
-     * import, because every restored node has the same files.
+     * This key and the next one hold the id of the cluster that has imported the key-value entries
+     * or the configuration document of a backup. Every restored node has the same files, so the
+     * keys prevent a second import.
      */
     private static final String VALUES_IMPORTED = "restored.values";
 
@@ -83,10 +84,10 @@ public final class SettingsBackup {
     }
 
     /**
-     * Adds the settings to a backup directory unless it has them. Without a controller leader they
-     * come from this node's copies.
+     * Adds the settings to a backup directory, unless it already contains them. If the controller
+     * has no leader, they are taken from this node's local copies.
      *
-     * @return a warning for the operator if the settings could not be confirmed
+     * @return a warning for the operator if the local copies were used, because they may be stale
      */
     public Optional<String> addTo(Path directory) {
         Path file = directory.resolve(BackupSettings.IN_BACKUP);
@@ -145,7 +146,10 @@ public final class SettingsBackup {
         return values;
     }
 
-    /** Imports the groups and settings that a restore has left, if any. Call it periodically. */
+    /**
+     * Imports the groups and settings from the files that a restore has written, if there are any.
+     * Call it periodically.
+     */
     public synchronized void importPending(Optional<ClusterId> cluster) {
         Path file = data.resolve(BackupSettings.PENDING);
         Path groupsFile = data.resolve(RestoredGroup.PENDING);
@@ -178,14 +182,15 @@ public final class SettingsBackup {
         }
     }
 
-    /** Returns the alarms about damage to the files that a restore has left. */
+    /** Returns the alarms about damaged files of a restore that has not been imported yet. */
     public NodeAlarmSource alarms() {
         return damage;
     }
 
     /**
-     * Returns whether a file is damaged and its content is still needed. Every restored node has
-     * the same files, so a damaged one is deleted once another node has completed the import.
+     * Returns whether a file from a restore is damaged and its content has yet to be imported.
+     * Every restored node has the same files, so a damaged one is deleted once another node has
+     * completed the import.
      */
     private boolean awaitsReplacement(Path file, Callable<?> reader, Optional<ClusterId> cluster)
             throws IOException {
@@ -217,8 +222,11 @@ public final class SettingsBackup {
     }
 
     /**
-     * Imports the settings once per cluster. Returns true only on the call after the import, by
-     * which time the brokers have the restored retention options.
+     * Imports the restored settings, unless this cluster has already done so.
+     *
+     * @return true if the import was already complete before this call. The call that performs the
+     *     import returns false, so that the brokers have until the next call to receive the
+     *     restored retention options
      */
     private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
         store.change(

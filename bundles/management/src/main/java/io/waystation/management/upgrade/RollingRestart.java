@@ -22,8 +22,8 @@ record RollingRestart(
         Duration pollInterval,
         Duration timeout) {
     /**
-     * The number of consecutive healthy polls required, because a single one may predate a
-     * replica's registration.
+     * The number of consecutive polls that must find the cluster healthy. One is not enough,
+     * because it may show the state from before a restarted replica registered.
      */
     private static final int HEALTHY_POLLS = 4;
 

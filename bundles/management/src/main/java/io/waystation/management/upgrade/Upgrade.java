@@ -45,7 +45,10 @@ public record Upgrade(
                 node.clusterId());
     }
 
-    /** Returns whether a reachable node is below the level that this release supports. */
+    /**
+     * Returns whether the active feature level of any reachable node is below the highest level
+     * that this release supports.
+     */
     public boolean needsFinalization() {
         return nodes.stream()
                 .anyMatch(node -> node.reachable() && node.featureLevel() < supportedLevel);

@@ -100,8 +100,8 @@ public final class UpgradeCoordinator implements AutoCloseable {
         if (progress.phase() == Phase.RUNNING) {
             throw alreadyRunning(self.id().value());
         }
-        // Set the phase before querying the other nodes, so that of two simultaneous starts one
-        // sees the other.
+        // Set the phase before querying the other nodes. If two nodes start an upgrade at the same
+        // time, at least one of them then detects the other.
         Progress before = progress;
         progress = Progress.now(Phase.RUNNING, "Checking the cluster");
         try {
@@ -152,7 +152,8 @@ public final class UpgradeCoordinator implements AutoCloseable {
             restart.run(plan);
             report(Phase.IDLE, "All nodes run their installed release");
         } catch (InterruptedException stopping) {
-            // The interrupt is expected, because this node restarts itself last.
+            // This is the normal end of an upgrade that includes this node: it restarts itself
+            // last, and its shutdown interrupts this thread.
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             report(Phase.FAILED, String.valueOf(e.getMessage()));

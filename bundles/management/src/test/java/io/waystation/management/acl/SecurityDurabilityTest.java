@@ -125,7 +125,8 @@ final class SecurityDurabilityTest {
         try (Node node = new Node(image)) {
             node.assertRestricted();
         }
-        // The previous release reads only H2.
+        // The changes must also survive in the H2 database alone, because the previous release does
+        // not read the key-values file.
         Files.delete(image.resolve(KEY_VALUES));
         try (Node node = new Node(image)) {
             node.assertRestricted();
@@ -296,7 +297,10 @@ final class SecurityDurabilityTest {
         }
     }
 
-    /** Returns a copy of the home in which every file that the work did not fsync is unchanged. */
+    /**
+     * Runs the work and simulates a power failure. Returns a copy of the node's home directory that
+     * contains only those changes that the work has fsynced.
+     */
     private Path imageAfterPowerFailure(Runnable work) throws IOException {
         Path image = directory.resolve("image");
         for (Path file : files()) {

@@ -81,7 +81,8 @@ final class NodeCallsTest {
                     served.add(request);
                     return request;
                 });
-        // The serving node's declaration decides, not the caller's.
+        // Marking the call as read-only at the caller has no effect; only the serving node's
+        // declaration counts.
         ManagementException e =
                 assertThrows(
                         ManagementException.class, () -> server.call("n1", CALL.readOnly(), text));

@@ -35,7 +35,7 @@ final class H2DatabaseTest {
 
     private static final String FILE = "management.mv.db";
 
-    /** A copy of an open database's file is in the state that a killed process would leave. */
+    /** Simulates a process kill by copying the file of a database that is still open. */
     @Test
     void committedRecordsSurviveProcessKill(@TempDir Path directory) throws Exception {
         Path live = directory.resolve("live");
@@ -52,8 +52,9 @@ final class H2DatabaseTest {
     }
 
     /**
-     * Appends that are blocked by an open transaction would otherwise delay the close for a minute.
-     * One may still succeed when the transaction ends, and must then be stored.
+     * Closing the database must not wait for appends that an open transaction blocks, which could
+     * take a minute. If such an append still succeeds when the transaction ends, its record must be
+     * stored.
      */
     @Test
     void closesWhileAppendsAreBlocked(@TempDir Path directory) throws Exception {
