@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Wraps a strategy so that its replicas' log operations and listener calls are checked before the
- * broker sees them.
+ * Wraps a replication strategy so that invariants are checked on each replica's log operations and
+ * listener calls. The checks run before the broker receives the call.
  */
 final class CheckedStrategy implements ReplicationStrategy {
     private final ReplicationStrategy real;

@@ -150,8 +150,8 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks that a master may acknowledge all records up to a position, whether or not they are
-     * committed.
+     * Checks that a master is allowed to acknowledge all records up to a log position, even if they
+     * are not yet committed.
      *
      * @param isSync whether the master is known to use the sync strategy
      */
@@ -278,8 +278,8 @@ final class ClusterCheck {
                 "message %s is acknowledged by %s, where it is not durable",
                 send.firstNumber(),
                 node.id());
-        // A scheduled or half message may never reach a queue, because it can be recalled or rolled
-        // back.
+        // Scheduled and half messages are not tracked. They can be recalled or rolled back, so they
+        // may never reach a queue.
         for (int i = 0; !send.isPending() && i < send.messages().size(); i++) {
             acknowledgedEarly.put(send.firstNumber() + i, node.id().value());
         }

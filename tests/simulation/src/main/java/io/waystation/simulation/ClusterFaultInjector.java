@@ -136,10 +136,12 @@ final class ClusterFaultInjector {
     }
 
     /**
-     * Returns whether a controller command must be dropped: an in-sync set change from a master
-     * whose disk was wiped since, or a membership change that leaves no intact in-sync disk. Such a
-     * late command could shrink the in-sync set to wiped disks only, and no strategy guarantees to
-     * survive the loss of the entire set.
+     * Returns whether a controller command must be dropped because it could leave only wiped disks
+     * in the in-sync set. No strategy guarantees to survive the loss of the entire set.
+     *
+     * <p>Two kinds of delayed command are dropped. One is an in-sync set change from a master whose
+     * disk was wiped after it sent the command. The other is a membership change that keeps no
+     * in-sync replica with an intact disk.
      */
     private boolean dependsOnLostDisk(ControllerCommand command) {
         GroupRecord group = controller.state().group(Incarnation.GROUP);

@@ -5,12 +5,18 @@ import io.waystation.controller.ControllerState;
 import io.waystation.simulation.controller.LeaseRule;
 import io.waystation.spi.replication.ReplicationStrategy;
 
-/** Deliberate bugs for a cluster simulation, which verify that the checkers detect them. */
+/**
+ * Injects deliberate bugs into a cluster simulation, so that tests can verify that the invariant
+ * checks detect them.
+ */
 public interface ClusterFaults {
     /** Injects no bugs. */
     ClusterFaults NONE = new ClusterFaults() {};
 
-    /** Returns the strategy that every node uses instead of the correct one. */
+    /**
+     * Returns the strategy that every node uses. Override it to wrap the given strategy in a faulty
+     * one.
+     */
     default ReplicationStrategy around(ReplicationStrategy strategy) {
         return strategy;
     }
@@ -20,7 +26,7 @@ public interface ClusterFaults {
         return state.apply(command);
     }
 
-    /** Returns the rule by which one incarnation of a node computes its lease expiry. */
+    /** Returns the rule that a node uses to compute its lease expiry until it next restarts. */
     default LeaseRule leases() {
         return LeaseRule.REAL;
     }

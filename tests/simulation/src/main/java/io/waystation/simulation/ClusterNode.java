@@ -180,7 +180,7 @@ final class ClusterNode {
     private final class NodeListener implements Incarnation.Listener {
         @Override
         public void onMaster() {
-            // The simulation polls for the master instead.
+            // No action is needed, because the simulation finds the master by polling the nodes.
         }
 
         @Override

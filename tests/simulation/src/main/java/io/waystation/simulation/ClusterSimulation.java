@@ -127,8 +127,8 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
         check = new ClusterCheck(oracle, controller, nodes, losses);
         readers = new Readers(oracle, seeds.split());
         workload = new Workload(oracle, replies, new SimulatedClock(loop), seeds.split());
-        // Disks are wiped only in plain runs. Otherwise an acknowledged message could be lost with
-        // its only disk, which would look like a bug.
+        // Disks are wiped only with OperatorActions.NONE. In the other modes, a wipe could destroy
+        // the only copy of an acknowledged message, which would be reported as a bug.
         faultInjector =
                 new ClusterFaultInjector(
                         loop,
@@ -261,8 +261,8 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
     }
 
     /**
-     * Picks the node for the next command: usually one that considers itself master, even if
-     * deposed, and sometimes any node.
+     * Picks the node for the next command. Usually this is a node in the master role, which may be
+     * a stale master. Sometimes it is any node.
      */
     private ClusterNode target() {
         List<ClusterNode> masters = nodes.stream().filter(ClusterNode::isMaster).toList();

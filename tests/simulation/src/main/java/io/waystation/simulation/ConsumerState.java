@@ -12,13 +12,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Records the requested consumer offsets and queue locks in order. Checks that after a command is
- * acknowledged, readers see its value or that of a later command.
+ * Checks that consumer offsets and queue locks are never read stale. It records the requested
+ * values in order. After a command is acknowledged, readers must see its value or that of a later
+ * command.
  */
 final class ConsumerState {
     private static final String NO_OWNER = "";
 
-    /** A placeholder for the first offset of a queue, which depends on retention. */
+    /**
+     * A marker value that stands for a queue's minimum offset. The actual offset is not known in
+     * advance, because retention changes it.
+     */
     private static final long QUEUE_START = -2;
 
     private final ReplyTracker replies;
@@ -76,7 +80,11 @@ final class ConsumerState {
                                 refusal -> {}));
     }
 
-    /** A topic may grow, which gives its consumer groups an offset in each added queue. */
+    /**
+     * Accepts the minimum offset as a valid consumer offset in queues that have none yet. Call this
+     * before a topic update: if the update adds queues, the topic's consumer groups get an offset
+     * in each new queue.
+     */
     void allowStartInAddedQueues() {
         List<Key> consumed =
                 offsets.entrySet().stream()
@@ -101,8 +109,9 @@ final class ConsumerState {
                                     Objects.requireNonNull(offsets.get(key))
                                                     .lastIndexOf(QUEUE_START)
                                             >= since;
-                            // Retention may have advanced the queue's start since the offset was
-                            // set.
+                            // If the offset may have been set to the queue's start, accept any
+                            // value up to the current minimum offset, because retention may have
+                            // advanced it since.
                             if (!mayBeAtStart
                                     || seen > engine.view().queue(key.queue()).minOffset()) {
                                 checkRequested(offsets, key, since, seen);

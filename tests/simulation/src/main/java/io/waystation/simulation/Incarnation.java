@@ -29,7 +29,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 
-/** One incarnation of a group's engine on a node, from its start to its crash or stop. */
+/** One run of a broker group's engine on a simulated node, from its start to its crash or stop. */
 final class Incarnation
         implements RoleListener,
                 StrategyListener,
@@ -59,8 +59,8 @@ final class Incarnation
                     new GroupSetup.Transactions(50, 100, CHECKS_MAX, HALF_AGE_MS_MAX));
 
     /**
-     * The length of one period of producer availability. Producers are reachable for two periods
-     * and unreachable for the third.
+     * The period of the simulated producers' availability cycle. Producers are reachable for two
+     * periods and unreachable for the third.
      */
     private static final long PRODUCER_PERIOD_NS = 500_000_000;
 
@@ -208,7 +208,8 @@ final class Incarnation
 
     @Override
     public void onNotMaster() {
-        // Senders detect the change when their commands are refused.
+        // No action is needed. Senders detect the loss of mastership when their commands are
+        // refused.
     }
 
     @Override
@@ -222,7 +223,7 @@ final class Incarnation
 
     @Override
     public void onTopics(Collection<TopicSettings> changed, Collection<TopicSettings> deleted) {
-        // All topics are compared once the group is quiescent.
+        // No action is needed. The simulation verifies all topics once the group is quiescent.
     }
 
     @Override
@@ -232,8 +233,8 @@ final class Incarnation
 
     @Override
     public void onTransactionCheck(TransactionCheck check) {
-        // Transaction checks are verified from the log, and producers send outcomes at random
-        // times.
+        // No action is needed. Transaction checks are verified from the log, and the simulated
+        // producers commit or roll back at random times.
     }
 
     @Override

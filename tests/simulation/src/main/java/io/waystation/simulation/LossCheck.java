@@ -50,8 +50,8 @@ final class LossCheck {
     }
 
     /**
-     * Records a loss estimate shown to an operator. The lowest estimate for a version and candidate
-     * is checked.
+     * Records a loss estimate that was shown to an operator. If there are several for the same
+     * group version and candidate, the actual loss is compared with the lowest.
      */
     void recordEstimate(long version, NodeId candidate, LossEstimate loss) {
         estimates.merge(new EstimateKey(version, candidate), loss.messagesMax(), Math::min);
@@ -78,8 +78,8 @@ final class LossCheck {
     }
 
     /**
-     * Returns whether the term follows an unclean election whose surviving log is not yet known,
-     * because no replica has committed since.
+     * Returns whether the term follows an unclean election after which no replica has committed
+     * yet. Until one does, it is unknown which log survives.
      */
     boolean isUndecided(Term term) {
         return term.generation() > generation;
@@ -104,8 +104,9 @@ final class LossCheck {
         Set<Long> lost = new HashSet<>();
         acknowledged.forEach(
                 (number, term) -> {
-                    // Uncommitted messages of earlier masters were already kept or lost at earlier
-                    // elections, so they do not count here.
+                    // Only committed messages and those acknowledged by the last master count. The
+                    // uncommitted messages of earlier masters were already kept or lost at earlier
+                    // elections.
                     if (oracle.isStored(number) || term.equals(termBeforeElection)) {
                         lost.add(number);
                     }

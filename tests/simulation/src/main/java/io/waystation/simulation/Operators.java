@@ -41,8 +41,8 @@ final class Operators {
     private static final String LAG_MS = Configuration.key(Incarnation.GROUP, "inSyncLagMs");
 
     /**
-     * The values for {@code minInSync}. None is below the number of copies that the checkers
-     * require.
+     * The values that operators may set for {@code minInSync}. None is below the number of copies
+     * that the invariant checks require.
      */
     private static final List<Optional<String>> MIN_IN_SYNC_VALUES =
             List.of(Optional.of("2"), Optional.of("3"), Optional.empty());
@@ -189,8 +189,8 @@ final class Operators {
     }
 
     /**
-     * Checks the response to a change. A null outcome means that the change may have been applied
-     * or may still be.
+     * Checks the response to a configuration change. A null outcome means that the result is
+     * unknown: the change may have been applied, or may be applied later.
      */
     private void checkResponse(String author, @Nullable Outcome outcome) {
         boolean isApplied = applied.contains(author);

@@ -18,8 +18,14 @@ import java.util.Set;
 
 /**
  * A reference model of the pending scheduled and half messages, parsed from the committed log by
- * its documented format. Checks that each one ends exactly once, in the record that enqueues it,
- * not before it is due, and only with an outcome that its producer requested.
+ * its documented format. It checks that:
+ *
+ * <ul>
+ *   <li>each message leaves the pending state exactly once;
+ *   <li>the record that enqueues a message also removes it from the pending state;
+ *   <li>no message is delivered before it is due;
+ *   <li>a message is recalled, committed or rolled back only at its producer's request.
+ * </ul>
  */
 final class PendingMessageModel {
     private static final int TEXT_AT = 2 * Long.BYTES;
@@ -76,7 +82,7 @@ final class PendingMessageModel {
     }
 
     /**
-     * Returns the numbers of delivered scheduled messages, committed transactions and discarded
+     * Returns three counts: delivered scheduled messages, committed transactions and discarded
      * transactions.
      */
     List<Integer> counts() {

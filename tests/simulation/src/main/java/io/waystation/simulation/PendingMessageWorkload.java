@@ -153,6 +153,6 @@ final class PendingMessageWorkload {
     }
 
     private static void ignoreRefusal(Refusal refusal) {
-        // A refusal is expected if the message has already ended or the master has changed.
+        // A refusal is expected if the message is no longer pending or the master has changed.
     }
 }

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Simulates POP consumers that acknowledge messages, extend their invisible time, abandon them and
- * send duplicate requests. Also performs the broker's redelivery of unacknowledged messages.
+ * Simulates POP consumers. They acknowledge messages, extend their invisible time, leave some
+ * unacknowledged and send duplicate requests. This class also performs the broker's redelivery of
+ * unacknowledged messages.
  */
 final class PopConsumers {
     private static final int GROUPS = 2;
@@ -134,8 +135,8 @@ final class PopConsumers {
     }
 
     /**
-     * Keeps delivered messages for later requests. The oldest ones beyond the limit are never
-     * acknowledged.
+     * Holds delivered messages for later requests. If more than {@code HELD_MAX} are held, the
+     * oldest are dropped without an acknowledgement.
      */
     private void keep(List<Popped> popped) {
         held.addAll(popped);
@@ -330,8 +331,8 @@ final class PopConsumers {
                 }
             }
             loop.runUntil(loop.nowNs() + ROUND_NS);
-            // Expired messages are redelivered, but on a full disk the redelivery takes several
-            // attempts.
+            // A round with an expired delivery does not count as idle. The message will be
+            // redelivered, which takes several attempts on a full disk.
             boolean isQuiet =
                     received[0] == 0
                             && expirations == expired

@@ -84,7 +84,7 @@ final class PopLedger {
     }
 
     /**
-     * Records that the group accepted a consumer's acknowledgement.
+     * Records that the broker accepted a consumer's acknowledgement.
      *
      * @param requestedNs the time at which the acknowledgement was sent; all earlier deliveries
      *     precede it in the log
@@ -137,8 +137,8 @@ final class PopLedger {
     }
 
     /**
-     * Shortens the invisible times when a new master takes over. The new master may compute the
-     * remaining time from the wall clock, which can jump.
+     * Lowers the expected invisible time of each delivery when a new master takes over. The new
+     * master may compute the remaining time from the wall clock, which can jump.
      */
     void onNewMaster() {
         discardUnlogged();
@@ -156,9 +156,9 @@ final class PopLedger {
     }
 
     /**
-     * Checks that the consumer group acknowledged every message, except trimmed ones.
+     * Checks that the consumer group acknowledged every message that retention has not deleted.
      *
-     * @param before the position from which committed messages are ignored
+     * @param before only messages before this log position are checked
      */
     void checkNoneLost(String group, long before, GroupView view, GroupStore store) {
         Set<Long> trimmed = new HashSet<>();

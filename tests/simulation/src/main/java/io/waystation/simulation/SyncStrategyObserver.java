@@ -9,7 +9,8 @@ import io.waystation.spi.replication.GroupOptions;
 import java.util.function.Consumer;
 
 /**
- * Observes a replica's decisions to determine when it is certain to use the {@code sync} strategy.
+ * Observes the controller decisions that a replica receives, to determine when the replica is
+ * certain to be using the {@code sync} strategy.
  */
 final class SyncStrategyObserver extends ProxyMastership {
     private static final String SYNC = "sync";
@@ -32,7 +33,8 @@ final class SyncStrategyObserver extends ProxyMastership {
     }
 
     /**
-     * Returns true from the time the replica has processed a decision for sync until a decision for
+     * Returns whether the replica is certain to be using {@code sync}. This becomes true once the
+     * replica has processed a decision for {@code sync}, and false as soon as a decision for
      * another strategy arrives.
      */
     boolean isSync() {
@@ -50,8 +52,8 @@ final class SyncStrategyObserver extends ProxyMastership {
                                             .getOrDefault(GroupOptions.STRATEGY, ownStrategy));
                     isSync &= isSyncDecided;
                     decisions.accept(decision);
-                    // This task is queued after the one in which the replica processes the
-                    // decision.
+                    // Setting the flag in a later task ensures that the replica has processed the
+                    // decision first.
                     executor.execute(() -> isSync = isSyncDecided);
                 });
     }

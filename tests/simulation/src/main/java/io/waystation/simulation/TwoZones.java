@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The zones of a simulated cluster: two replicas and a voter in the east, one replica and a voter
- * in the west. The other voters are witnesses. The east alone satisfies {@code minInSync}.
+ * The zone layout of a simulated cluster. The east zone has two replicas and a voter, and the west
+ * zone has one replica and a voter. Any other voters are in a third zone named "witness". The east
+ * zone alone satisfies {@code minInSync}.
  */
 final class TwoZones {
     private static final Map<String, String> ZONES =

@@ -19,8 +19,8 @@ public final class Violation extends RuntimeException {
         /** A definitively refused message is never stored, and no message is stored twice. */
         REFUSED_IS_NOT_STORED,
         /**
-         * A scheduled or half message is invisible until it is due or its transaction commits, and
-         * it ends exactly once.
+         * A scheduled or half message is invisible until it is due or its transaction commits. It
+         * leaves the pending state exactly once.
          */
         WAITS_UNSEEN,
         /** Each command gets one reply. */

@@ -45,8 +45,8 @@ final class Workload {
     }
 
     /**
-     * Submits a send or an offset update. The checks of these commands are valid under any master,
-     * including one from an unclean election.
+     * Submits a send or an offset update. Runs with unclean elections use only these two commands,
+     * because their checks remain valid under any master.
      */
     void submitSimpleCommand(GroupEngine engine, SendProbe.Check check) {
         if (random.nextInt(5) == 0) {

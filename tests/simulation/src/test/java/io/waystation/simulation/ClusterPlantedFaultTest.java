@@ -44,13 +44,13 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Plants bugs in the replication strategy and the controller, and verifies that the checkers detect
- * them.
+ * Injects deliberate bugs into the replication strategy and the controller, and verifies that the
+ * invariant checks detect them.
  */
 class ClusterPlantedFaultTest {
     /**
-     * Some bugs appear in only one of 200 seeds, so the limit leaves a margin for unrelated changes
-     * to the runs.
+     * The maximum number of seeds to try. Some bugs appear in only one of 200 seeds, and unrelated
+     * code changes can alter which seeds those are, so the limit has a wide margin.
      */
     private static final int SEEDS_MAX = 2_000;
 
@@ -122,8 +122,8 @@ class ClusterPlantedFaultTest {
     }
 
     /**
-     * Starts the lease when a majority has confirmed a heartbeat instead of when the heartbeat was
-     * sent.
+     * A faulty lease rule that starts the lease when a majority has confirmed a heartbeat. The
+     * correct rule starts it when the heartbeat was sent.
      */
     private static final class LeaseFromResponse implements LeaseRule {
         private final Map<Long, Set<NodeId>> confirmed = new HashMap<>();
@@ -391,7 +391,10 @@ class ClusterPlantedFaultTest {
         };
     }
 
-    /** Asserts that a run with one of the first seeds violates one of the given rules. */
+    /**
+     * Asserts that at least one of the first {@code SEEDS_MAX} seeds violates one of the given
+     * rules.
+     */
     private static void assertDetects(Set<Rule> rules, ClusterFaults faults) {
         assertDetects(rules, faults, ClusterPlantedFaultTest::sync);
     }

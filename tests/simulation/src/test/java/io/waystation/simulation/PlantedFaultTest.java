@@ -28,11 +28,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Plants bugs in a group and verifies that the intended checker detects each one. */
+/**
+ * Injects deliberate bugs into a broker group and verifies that the intended invariant check
+ * detects each one.
+ */
 class PlantedFaultTest {
     /**
-     * Some bugs appear in only one of 200 seeds, so the limit leaves a margin for unrelated changes
-     * to the runs.
+     * The maximum number of seeds to try. Some bugs appear in only one of 200 seeds, and unrelated
+     * code changes can alter which seeds those are, so the limit has a wide margin.
      */
     private static final int SEEDS_MAX = 2_000;
 
@@ -131,7 +134,7 @@ class PlantedFaultTest {
 
         @Override
         public void onSlave(Term term, @Nullable NodeId master) {
-            // The planted bug drops this event.
+            // Dropping this event is the injected bug.
         }
     }
 
@@ -153,8 +156,8 @@ class PlantedFaultTest {
         @Override
         public void propose(Term term, BatchRecord record) {
             long end = context.log().bounds().endPosition();
-            // The store time is advanced so that the store time check does not detect the bug
-            // first.
+            // The store time is advanced so that the run fails on the intended invariant, and not
+            // on the check that store times never decrease.
             real.propose(
                     listener.currentTerm,
                     new RecordEdit(record)
@@ -413,7 +416,7 @@ class PlantedFaultTest {
                                         new ProxyListener(broker) {
                                             @Override
                                             public void onMaster(Term term) {
-                                                // The planted bug drops this event.
+                                                // Dropping this event is the injected bug.
                                             }
                                         });
                     }
@@ -452,7 +455,7 @@ class PlantedFaultTest {
         };
     }
 
-    /** Asserts that a run with one of the first seeds violates the given rule. */
+    /** Asserts that at least one of the first {@code SEEDS_MAX} seeds violates the given rule. */
     static void assertDetects(Rule rule, Faults faults) {
         Map<Long, Rule> found = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {

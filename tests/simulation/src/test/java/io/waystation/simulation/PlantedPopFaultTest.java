@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Plants bugs in POP consumption and verifies that the checkers detect them. */
+/**
+ * Injects deliberate bugs into POP consumption and verifies that the invariant checks detect them.
+ */
 class PlantedPopFaultTest {
 
     @Test

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/** A listener that delegates every call. Planted bugs override the calls that they break. */
+/** A listener that delegates every call. Subclasses override individual methods to inject bugs. */
 class ProxyListener implements ReplicaListener {
     protected final ReplicaListener real;
 

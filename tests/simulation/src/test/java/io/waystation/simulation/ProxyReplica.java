@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** A replica that delegates every call. Planted bugs override the calls that they break. */
+/** A replica that delegates every call. Subclasses override individual methods to inject bugs. */
 class ProxyReplica implements Replica {
     protected final Replica real;
     protected final ReplicaContext context;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 
-/** A store that delegates every call. Planted bugs override the calls that they break. */
+/** A store that delegates every call. Subclasses override individual methods to inject bugs. */
 class ProxyStore implements GroupStore {
     protected final GroupStore real;
 

@@ -6,14 +6,17 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Mastership;
 
-/** Computes a node's lease expiry. Any implementation other than {@link #REAL} is a planted bug. */
+/**
+ * Computes a node's lease expiry. Any implementation other than {@link #REAL} is a bug injected by
+ * a test.
+ */
 public interface LeaseRule {
     /** The product's own lease computation. */
     LeaseRule REAL = new LeaseRule() {};
 
     /** Called when a voter responds to a heartbeat. */
     default void onHeartbeatResponse(NodeId voter, HeartbeatResponse response, Moment now) {
-        // The real implementation receives the response directly.
+        // No action is needed, because the production code receives the response directly.
     }
 
     /** Returns the lease expiry, as defined by {@link Mastership#leaseUntilNs}. */

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The controller client of one node incarnation, from its start to its crash or stop. It serves one
- * replica at a time.
+ * The controller client of a simulated node, for one run of the node from its start to its crash or
+ * stop. It serves one replica at a time.
  */
 public final class SimulatedMastership implements MastershipProvider, NodePorts {
     private final NodeId node;

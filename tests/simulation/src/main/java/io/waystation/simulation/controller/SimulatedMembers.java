@@ -86,8 +86,8 @@ final class SimulatedMembers {
     }
 
     /**
-     * Returns whether a majority with intact disks remains without this voter, both in the
-     * consensus group and in the voter set that grants leases.
+     * Returns whether a majority of voters with intact disks would remain without this voter. This
+     * must hold both for the consensus group and for the voter set that grants leases.
      */
     boolean hasMajorityWithout(NodeId voter) {
         Predicate<RaftMember> stays =

@@ -28,7 +28,8 @@ final class SimulatedVoter implements VoterPorts, Membership {
     private final SimulatedController controller;
     private final DriftingClock clock;
 
-    // These fields model the voter's disk: its applied state and its persisted agreements.
+    // These fields model the voter's disk: its applied state, and the group versions at which it
+    // has agreed to an election.
     private ControllerState state = ControllerState.EMPTY;
     private int applied;
     private final Map<GroupName, Long> agreed = new TreeMap<>();

@@ -4,7 +4,8 @@ import io.waystation.controller.ControllerCommand;
 import io.waystation.controller.ControllerState;
 
 /**
- * Applies a command to the controller's state. Tests replace the real transition to plant a bug.
+ * Applies a command to the controller's state. Tests replace the real implementation to inject a
+ * bug.
  */
 @FunctionalInterface
 public interface StateTransition {

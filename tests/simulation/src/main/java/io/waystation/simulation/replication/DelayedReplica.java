@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One incarnation of a {@link DelayedStrategy} replica. Late callbacks, such as an fsync or a timer
- * of an earlier mastership, are recognized by a role change counter and ignored.
+ * One run of a {@link DelayedStrategy} replica. It counts its role changes, so that it can
+ * recognize and ignore late callbacks from an earlier role, such as fsync completions and timers.
  */
 final class DelayedReplica implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedReplica.class);
@@ -198,8 +198,8 @@ final class DelayedReplica implements Replica {
     }
 
     /**
-     * Simulates another node's mastership by one of three random outcomes: no event, a commit of
-     * part of the tail, or replication of that master's records.
+     * Simulates a period in which another node is master. At random, nothing happens, part of the
+     * uncommitted tail is committed, or this replica receives that master's records.
      */
     private void simulateOtherMaster() {
         switch (random.nextInt(4)) {
@@ -215,8 +215,8 @@ final class DelayedReplica implements Replica {
     }
 
     /**
-     * Follows another master, whose log replaces the tail. Each of its frames commits all earlier
-     * ones.
+     * Becomes the slave of a simulated master, whose frames replace the uncommitted tail.
+     * Committing one of its frames commits all earlier frames.
      */
     private void followOtherMaster() {
         truncateTail();

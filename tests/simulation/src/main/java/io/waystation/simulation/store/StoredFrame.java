@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * @param number the append sequence number, which is never reused
  * @param position the position at which the frame's record starts, or would start if it had one
  */
-@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+@SuppressWarnings("ArrayRecordComponent") // Safe: equals() is never called on this record.
 record StoredFrame(
         long number, long index, Term term, FrameKind kind, byte[] payload, long position) {
 

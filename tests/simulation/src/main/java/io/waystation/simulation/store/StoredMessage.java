@@ -6,7 +6,7 @@ package io.waystation.simulation.store;
  * @param position the log position of the message's entry
  * @param message the message's bytes in the stored layout
  */
-@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+@SuppressWarnings("ArrayRecordComponent") // Safe: equals() is never called on this record.
 record StoredMessage(
         long offset,
         long position,

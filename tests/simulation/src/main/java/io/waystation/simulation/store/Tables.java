@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The applied state and messages, with an undo log so that a crash can lose the changes since the
- * last checkpoint. Trimming only hides messages and never removes them.
+ * The applied state and messages of a simulated store. An undo log lets a simulated crash revert
+ * the changes since the last checkpoint. Trimming only hides messages and never removes them.
  */
 final class Tables {
     private static final int NEVER = -1;

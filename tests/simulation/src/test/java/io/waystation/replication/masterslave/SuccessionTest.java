@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests that a truncated log tail is marked as never acknowledged only if the election was provably
- * lossless and the tail is from the previous term.
+ * Tests when a truncated log tail is marked as never acknowledged. This is allowed only if the
+ * election provably lost no messages and the tail was written in the previous term.
  */
 class SuccessionTest {
     private static final GroupDecision BEFORE = decision(1, TERM_2, "sync", A, B);

@@ -29,7 +29,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** The leader and one follower are in the east, so a Raft majority can commit without the west. */
+/**
+ * Tests that {@link ZoneGate} reports a commit only once enough zones store it. The leader and one
+ * follower are in the east zone, so a Raft majority can commit without the west zone.
+ */
 class ZoneGateTest {
     private static final GroupName GROUP = new GroupName("g");
     private static final NodeId A = new NodeId("a");

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Regression tests for single-cluster failure scenarios that the generator found. {@link
- * Invariants} checks each run.
+ * Regression tests for single-cluster failure scenarios that {@link ScenarioGenerator} found.
+ * {@link Invariants} checks each run.
  */
 @Tag("full")
 @Tag("recovery")

@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 final class Deployment implements AutoCloseable {
     static final String GROUP = "g1";
 
-    /** Small files make disk images cheap, and let few messages fill segments and journals. */
+    /**
+     * The settings that all nodes share. They keep files small, so that disk images are cheap and a
+     * few messages fill a segment or journal.
+     */
     private static final Map<String, String> COMMON_SETTINGS =
             Map.of(
                     "broker.vipChannel", "false",

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Injects disk faults into nodes, and records in the ledger which messages lost their last copy.
+ * Injects disk faults into nodes, and records in the {@link MessageLedger} which messages lost
+ * their last copy.
  */
 final class DiskAccidents {
     private final Deployment deployment;
@@ -26,7 +27,8 @@ final class DiskAccidents {
     private final Map<String, List<DiskImage>> snapshots = new HashMap<>();
 
     /**
-     * The nodes with a damaged disk, which does not count as a surviving copy until it is repaired.
+     * The nodes whose disk is damaged. Such a disk does not count as a surviving copy of a message
+     * until it is repaired.
      */
     private final Set<String> damaged = new HashSet<>();
 
@@ -62,7 +64,10 @@ final class DiskAccidents {
         replace(to, image);
     }
 
-    /** Makes the data directory a link to a copy in another directory. */
+    /**
+     * Copies the node's data to another directory and replaces the data directory with a link to
+     * the copy.
+     */
     void move(String node, Path volume) throws Exception {
         deployment.kill(List.of(node));
         Path copy = Files.createTempDirectory(volume, node);

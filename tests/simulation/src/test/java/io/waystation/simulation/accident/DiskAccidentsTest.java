@@ -171,8 +171,8 @@ final class DiskAccidentsTest {
     }
 
     /**
-     * Returns the result of {@code cluster check}, or a missing node while the controller has no
-     * leader.
+     * Returns the JSON result of {@code cluster check}, or a {@link MissingNode} while the
+     * controller has no leader.
      */
     private JsonNode check(String node) {
         try {

@@ -125,8 +125,8 @@ final class FailoverTailTest {
             assertEquals(1, entries.path(0).path("messages").asLong());
             assertEquals(detail, entries.path(0).path("detail").asText());
 
-            // A second quarantined entry ensures that the alarm is raised, so its count shows
-            // whether the tail is included.
+            // Add a second quarantine entry so that the quarantine alarm is always raised. The
+            // alarm's entry count then shows whether it includes the log tail.
             cluster.node(master).stop();
             Path groups = cluster.node(master).data().resolve("groups");
             Files.createDirectories(groups.resolve("old.damaged-1/state"));

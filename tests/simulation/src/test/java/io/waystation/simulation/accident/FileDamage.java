@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 record FileDamage(Target target, Effect effect, int seed) {
     private static final int PAGE_BYTES = 4_096;
 
-    /** A file belongs to the first target whose pattern matches its path. */
+    /**
+     * The category of file to damage. A file belongs to the first category whose pattern matches
+     * its path.
+     */
     enum Target {
         JOURNAL("groups/[^/]*/journal/.*"),
         SEGMENT("groups/[^/]*/segments/.*"),
@@ -31,8 +34,8 @@ record FileDamage(Target target, Effect effect, int seed) {
 
         static Target of(String path) {
             if (path.endsWith("lock.mdb")) {
-                // LMDB rewrites its lock files, so damaging them would waste half of the faults
-                // aimed at the store.
+                // Lock files do not count as store files. LMDB rewrites them, so damaging them has
+                // no effect and would waste half of the store faults.
                 return OTHER;
             }
             return Stream.of(values())

@@ -69,8 +69,8 @@ final class IdentityAccidentsTest {
             start(cluster, List.of("n2"));
             await(() -> becomesMaster(skewed));
 
-            // Timers fire in due-time order, so any timer that fired early would arrive before this
-            // one.
+            // Send a message with a short delay as a barrier. Timers fire in due-time order, so any
+            // timer that fired early would arrive before it.
             await(() -> isAcknowledged(Message.of(TOPIC, "soon").withDelayLevel(1)));
             await(() -> read().contains("soon"));
             assertEquals(Set.of("first", "soon"), read());
@@ -108,7 +108,10 @@ final class IdentityAccidentsTest {
         }
     }
 
-    /** The first node's settings name it as the only voter and the only replica. */
+    /**
+     * Tests resetting the node that founded a cluster. Its settings still name it as the only voter
+     * and the only replica.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "raft"})
     void resetFirstNodeAcknowledgesNothingUntilItMayCreateACluster(String strategy)

@@ -55,9 +55,9 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
     }
 
     /**
-     * Checks that one node of three never acknowledges sends while the others are down, as it would
-     * after founding a second cluster. The check skips {@code async}, whose master may do so until
-     * its lease expires.
+     * Checks that one node of three never acknowledges sends while the other two are down. That
+     * would happen if the node had created a second cluster. The check skips {@code async}, whose
+     * master may acknowledge alone until its lease expires.
      */
     void checkNoNodeWritesAlone(long sinceNs) {
         Layout layout = deployment.layout;

@@ -17,7 +17,8 @@ record Layout(Shape shape, String strategy) {
         /** A cluster whose settings name all its nodes. */
         CLUSTER,
         /**
-         * A cluster that started with one node, was joined by the others, and was then repaired.
+         * A cluster that started with one node. The other nodes joined later, and then {@code
+         * cluster repair} was run.
          */
         GROWN,
         SITES,

@@ -86,7 +86,7 @@ final class MessageLedger {
         destroyed.or(messages);
     }
 
-    /** Records the time at which an operator may have moved the primary role. */
+    /** Records the time of an operator command that may have changed which site is the primary. */
     synchronized void siteCommand() {
         siteCommandsNs.add(System.nanoTime());
     }
@@ -105,8 +105,9 @@ final class MessageLedger {
     }
 
     /**
-     * Finds a site that acknowledged sends both before and after the other site did, within one
-     * lease duration and without an operator command in between.
+     * Searches for evidence that both sites accepted writes at the same time. The evidence is one
+     * site acknowledging sends both before and after the other did, within one lease duration and
+     * with no operator command in between.
      */
     synchronized Optional<String> findOverlappingSites() {
         for (Acknowledgement middle : acknowledgements) {

@@ -11,9 +11,9 @@ import java.util.SequencedSet;
 import java.util.SplittableRandom;
 
 /**
- * Generates a scenario from a seed. Each episode injects two faults, either together or with the
- * second during the restart after the first. The operator recovers the installation after each
- * episode.
+ * Generates a scenario from a seed. A scenario consists of episodes, each of which injects two
+ * faults and ends with recovery by the operator. The faults occur either together, or the second
+ * during the restart that follows the first.
  */
 final class ScenarioGenerator {
     private static final List<Layout> LAYOUTS =
@@ -72,8 +72,9 @@ final class ScenarioGenerator {
     }
 
     /**
-     * Returns the layout for a seed. Two sites of three nodes cost four times as much as the other
-     * layouts, so every second cycle uses standalone sites instead.
+     * Returns the layout for a seed. Consecutive seeds cycle through the layouts. Two sites of
+     * three nodes cost four times as much as the other layouts, so every second cycle uses
+     * single-node sites instead.
      */
     private static Layout layoutOf(long seed) {
         Layout layout = LAYOUTS.get(Math.floorMod(seed, LAYOUTS.size()));
@@ -211,8 +212,8 @@ final class ScenarioGenerator {
     }
 
     /**
-     * Picks a random name with a bias for the first, because the first site is the primary and its
-     * first node is the founder and usually the master.
+     * Picks a random site or node name, with a bias towards the first. The first site is the
+     * primary, and a site's first node founded its cluster and is usually the master.
      */
     private String pickPreferringFirst(List<String> names) {
         return oneIn(2) ? names.getFirst() : pick(names);

@@ -242,7 +242,10 @@ final class SimulatedOperator {
         }
     }
 
-    /** Follows the advice for a {@code raft} group that stays without a master. */
+    /**
+     * Runs the {@code cluster recover} command that the product recommends, if a {@code raft} group
+     * stays without a master for longer than {@code ELECTION_TIMEOUT}.
+     */
     private void recoverMajority(String site, String failedPrecondition) throws Exception {
         Matcher advice = MAJORITY_ADVICE.matcher(failedPrecondition);
         if (!advice.find()) {

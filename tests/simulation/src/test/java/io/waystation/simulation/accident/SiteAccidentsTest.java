@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Regression tests for two-site failure scenarios that the generator found. {@link Invariants}
- * checks each run.
+ * Regression tests for two-site failure scenarios that {@link ScenarioGenerator} found. {@link
+ * Invariants} checks each run.
  */
 @Tag("full")
 @Tag("dr")

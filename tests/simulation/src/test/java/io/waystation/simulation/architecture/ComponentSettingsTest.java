@@ -33,7 +33,8 @@ class ComponentSettingsTest {
                     .and()
                     .doNotHaveName("data_folder")
                     .and()
-                    // Only tests with several nodes in one JVM set the clock offset.
+                    // The clock offset is exempt, because only tests with several nodes in one JVM
+                    // set it.
                     .doNotHaveName("clock_offsetMs")
                     .should(
                             ArchCondition.from(

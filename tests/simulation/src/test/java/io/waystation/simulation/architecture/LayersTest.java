@@ -160,7 +160,9 @@ class LayersTest {
                                     "io.waystation.spi.tls"));
 
     /**
-     * The journal has its own file layer for power-cut tests; Java 8 clients cannot use the SPI.
+     * Files must be replaced through the SPI's durable file operations, not with {@code
+     * Files.move}. The journal is exempt because it has its own file layer for power-cut tests. The
+     * clients are exempt because they run on Java 8 and cannot use the SPI.
      */
     @ArchTest
     static final ArchRule filesAreReplacedThroughDurableFiles =
@@ -242,7 +244,10 @@ class LayersTest {
                             "org.osgi.service.cm..",
                             "org.osgi.service.log..");
 
-    /** Code that uses a feature of a group takes that feature's interface. */
+    /**
+     * Only the code that hosts a group may depend on {@link GroupEngine}. Other code must depend on
+     * the narrower interface of the feature that it uses.
+     */
     @ArchTest
     static final ArchRule onlyTheHostUsesTheGroupEngine =
             noClasses()

@@ -50,8 +50,8 @@ class CrashRecoveryTest {
     }
 
     /**
-     * Returns whether the controller would suspect a lost log tail, had it last seen the replica
-     * with {@code flush=async} before a reboot.
+     * Returns whether the controller would suspect that the replica lost its log tail. Assumes that
+     * the controller last saw the replica before a reboot, running with {@code flush=async}.
      */
     private static boolean mayLackTail(ReplicaIdentity current) {
         return current.mayLackTail(

@@ -97,8 +97,8 @@ class DamagedReplicaTest {
     @Tag("recovery")
     void aZeroedLeafRaisesTheAlarmAndTheReplicaIsRebuilt(String strategy) throws Exception {
         fill(strategy);
-        // A single flush may write all messages to one segment, which is not sealed until the next
-        // flush.
+        // One flush may write all messages to a single segment, which is sealed only by the next
+        // flush. So wait for the flush, then send another message.
         brokers.await("the last message in a segment", () -> hasFlushedAll(N3));
         sent.putAll(operator.send(TOPIC, "next", 1));
         brokers.await(

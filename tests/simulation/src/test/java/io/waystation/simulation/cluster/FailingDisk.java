@@ -75,7 +75,7 @@ final class FailingDisk implements GroupStoreProvider {
             Object target, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         if (method.getName().equals("isSafeToReopen") && stepsLeft.get() == 0) {
-            // The replica stays stopped until the test restarts it.
+            // Refusing to reopen the store keeps the replica stopped until the test restarts it.
             return false;
         }
         boolean isStep =

@@ -107,8 +107,8 @@ final class GroupOperator {
     }
 
     /**
-     * Waits until the controller reports the given members. Unreachable members may be missing,
-     * because they may not get a vote until they reconnect.
+     * Waits until the controller reports the given members. Unreachable members may be missing from
+     * the result, because they may not become voting members until they reconnect.
      */
     private void awaitMembers(List<NodeId> members) {
         brokers.await(

@@ -117,7 +117,8 @@ class LostRetryTest {
                     assertEquals(ResponseCode.SYSTEM_ERROR, consumer.code(commit(20)));
                 }
             }
-            // A new master refuses writes until the controller has moved its position limit.
+            // Wait until the new master is writable. It refuses writes until the controller has
+            // raised the highest log position that it may use.
             operator.send(TOPIC, "writable", 1);
             try (RawClient consumer = new RawClient(brokers.broker(n3).endpoint())) {
                 assertEquals(5, tools.puller("C").committed(QUEUE).orElseThrow());

@@ -11,7 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Real brokers: the master and one slave are in the east, the third replica is in the west. */
+/**
+ * Tests the {@code minZones} option on real brokers. The master and one slave are in the east zone,
+ * and the third replica is in the west zone.
+ */
 class MinZonesTest {
     private static final String TOPIC = "T";
 

@@ -87,7 +87,8 @@ final class RandomOperations {
             step(Action.CHANGE_STRATEGY);
         }
         while (trace.size() < steps) {
-            // Most combinations worth testing involve a change of strategy.
+            // Strategy changes get extra weight, because most combinations worth testing involve
+            // one.
             step(
                     !staysWithRaft && random.nextInt(5) == 0
                             ? Action.CHANGE_STRATEGY

@@ -294,8 +294,8 @@ class ReplicatedBrokersTest {
 
     /**
      * Waits until the replication status of every replica shows the master and its slaves at the
-     * same log position. Waiting is needed because a slave that briefly receives nothing looks up
-     * its master again.
+     * same log position. A single check could fail, because a slave that briefly receives nothing
+     * has to look up its master again.
      */
     private static void awaitReplicationStatus(ThreeBrokers brokers) {
         brokers.await(
@@ -446,8 +446,8 @@ class ReplicatedBrokersTest {
     }
 
     /**
-     * Sends messages until retention has deleted, on every reachable replica, the existing segment
-     * that {@code selector} selects.
+     * Sends messages until retention has deleted a given segment on every reachable replica. {@code
+     * selector} picks that segment from the existing ones.
      */
     private static void sendUntilSegmentIsDeleted(
             ThreeBrokers brokers, Function<List<Path>, Path> selector) throws Exception {

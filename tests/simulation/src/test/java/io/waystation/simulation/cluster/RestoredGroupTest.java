@@ -64,7 +64,8 @@ class RestoredGroupTest {
             restored.awaitEqual();
             assertEquals(digest, digest(restored));
 
-            // An empty replica replays the old cluster's log, strategy change included.
+            // Wipe a replica so that it must replay the old cluster's log, including the strategy
+            // change.
             restored.kill(N3);
             restored.wipe(N3);
             restored.start(N3);

@@ -98,7 +98,8 @@ class RolledBackDiskTest {
         brokers.awaitSettled();
         assertAllHave(all);
 
-        // The restarted replica is verified now, so this failover does not wait.
+        // The restarted replica has now caught up with a master, so this failover does not wait for
+        // the recovery timeout.
         operator.handOver(N2);
         brokers.kill(N2);
         send("after the failover");

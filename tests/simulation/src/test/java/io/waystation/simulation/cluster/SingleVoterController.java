@@ -122,7 +122,10 @@ final class SingleVoterController implements AutoCloseable {
                 group().strategyEpoch());
     }
 
-    /** Permits an unclean election, until the group's next decision. */
+    /**
+     * Permits an unclean election of the candidate. The permission expires with the controller's
+     * next decision for the group.
+     */
     void permitUnclean(NodeId candidate) {
         thread.execute(
                 () -> apply(new GroupCommand.PermitUnclean(name, group().version(), candidate)));
@@ -220,8 +223,8 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     /**
-     * Returns the members reported by the master of a group that runs its own elections, or an
-     * empty set if none are reported.
+     * Returns the group's members as reported by its master, or an empty set if none are reported.
+     * Applies only to groups that run their own elections.
      */
     Set<NodeId> members() {
         return selfElected.values().stream()

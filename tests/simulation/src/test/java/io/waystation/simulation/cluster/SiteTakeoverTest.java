@@ -299,8 +299,8 @@ class SiteTakeoverTest {
             sites.await("a send to the new group", () -> send(primary) == ResponseCode.SUCCESS);
             sites.await("the mirror", () -> isMirrored(primary, mirror));
             sites.a.link().switchover(GROUP, "b");
-            // After this restart, site a's link has never seen site b as a primary, so it does not
-            // take over.
+            // Restart site a's link while it is partitioned from site b. The restarted link has
+            // never seen site b as the primary, so it does not take over.
             sites.a.stopLinks();
             sites.cut("a", "b");
             sites.a.startLinks();

@@ -164,8 +164,8 @@ class StrategyChangeTest {
     }
 
     /**
-     * Restarts all nodes once each has either failed or completed the strategy change, or once a
-     * majority has failed.
+     * Restarts all nodes. First waits until every node has either failed or completed the strategy
+     * change, or until a majority has failed.
      */
     private static void restartAll(ThreeBrokers brokers) throws Exception {
         Term since = brokers.controller().group().strategyEpoch().since();

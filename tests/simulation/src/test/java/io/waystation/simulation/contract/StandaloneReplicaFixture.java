@@ -181,7 +181,7 @@ final class StandaloneReplicaFixture implements ReplicaListener, Mastership, Dis
 
     @Override
     public void leave() {
-        // No cleanup is needed, because the next incarnation joins again.
+        // No cleanup is needed, because the replica joins again when it restarts.
     }
 
     // The following methods simulate the broker.

@@ -50,9 +50,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Opens a log written in JMS format 1. Its entries contain the state rows verbatim, so it covers
- * both formats. Never rewrite the fixture; add one for a new format with {@code
- * -Djms.fixture=FILE}.
+ * Tests that a log written in JMS format 1 can still be opened. The log entries contain the state
+ * rows verbatim, so the test covers both the log format and the state format.
+ *
+ * <p>Never rewrite the fixture. For a new format, add a fixture with {@code -Djms.fixture=FILE}.
  */
 final class JmsFormatTest {
     private static final JmsAddress QUEUE = JmsAddress.queue("ORDERS.IN");

@@ -65,7 +65,10 @@ final class JmsRepublishTest {
         assertEquals(List.of(), bodies(0, beforeCommit + 1));
     }
 
-    /** Never rewrite the fixture; add one for a new format with {@code -Djms.quarantine=DIR}. */
+    /**
+     * Reads both a newly written quarantine and a stored fixture. Never rewrite the fixture. For a
+     * new format, add a fixture with {@code -Djms.quarantine=DIR}.
+     */
     @Test
     void aStoredTailFindsTheBeginningOfItsSendsInItsContext(@TempDir Path temporary)
             throws Exception {
@@ -128,7 +131,10 @@ final class JmsRepublishTest {
                 new JmsFields().with(JmsField.COUNT, offset).with(JmsField.BODY, new byte[bytes]));
     }
 
-    /** Returns the number of records before the commit. */
+    /**
+     * Commits a transaction with one staged and one chunked send, and rolls back another. Returns
+     * the number of log records that precede the commit.
+     */
     private int commitStagedAndChunkedSends() {
         stage(1, message(QUEUE, "staged"));
         stage(2, message(QUEUE, "rolled back"));

@@ -154,7 +154,8 @@ final class BackPressureTest {
         broker.await(
                 "all sends",
                 () -> {
-                    // The buffer of each connection can double once more before it is paused.
+                    // Allow for some excess over the budget, because a connection's buffer can
+                    // double once more before the connection is paused.
                     assertTrue(
                             budget.usedBytes() < BUDGET_BYTES + 4L * body.length,
                             budget.usedBytes() + " bytes");
@@ -168,7 +169,10 @@ final class BackPressureTest {
                                 response.join().remark()));
     }
 
-    /** Connects and sends requests in one write, each for a consumer group of its own. */
+    /**
+     * Opens a connection and sends the requests in a single write. Each request uses a different
+     * consumer group.
+     */
     private Socket open(String kind, String groupPrefix, int count) throws IOException {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();
         for (int i = 0; i < count; i++) {

@@ -21,8 +21,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Generates requests of every code with values at and around the limits. Each request carries all
- * known fields with valid values, and a few are replaced, so that most get past validation.
+ * Generates requests of every code with values at and around the limits. Each request starts with
+ * valid values in all known fields. Only a few fields are then replaced, so that most requests pass
+ * validation.
  */
 final class BoundaryRequests {
     private static final long[] NUMBERS = {
@@ -101,8 +102,8 @@ final class BoundaryRequests {
     private final List<String> groups = List.of("g", "g".repeat(120), "g".repeat(255));
 
     /**
-     * Field values from earlier responses that make a follow-up request succeed, keyed by the
-     * follow-up's request code.
+     * Field values taken from earlier responses, such as receipts, that a follow-up request needs
+     * in order to succeed. Keyed by the request code of the follow-up.
      */
     private final Map<Integer, Map<String, Object>> followUps = new HashMap<>();
 
@@ -321,7 +322,7 @@ final class BoundaryRequests {
                             name,
                             "x".repeat(Math.max(0, length - all.length() - name.length() - 2))));
         }
-        // The last separator is optional.
+        // Randomly drop the trailing property separator, which is optional.
         return all.substring(0, all.length() - random.nextInt(2));
     }
 

@@ -59,7 +59,8 @@ final class GroupRestartTest {
                             (name, identity, logEnd, options) -> Mastership.NONE,
                             new ThreadEnvironment((name, failure) -> failure.printStackTrace()),
                             threads);
-            // Closing the group waits for a restart in progress.
+            // Closing the group blocks until any restart in progress has finished, so the number of
+            // opens is final afterwards.
             try (HostedGroup group =
                     new HostedGroup(OneBroker.options(directory), node, endpoint -> {})) {
                 group.attach(new FailsOnce());

@@ -25,7 +25,11 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Tests recovery of a store that build fe3234f wrote and could then no longer serve. */
+/**
+ * Tests recovery of a store that an older build (fe3234f) left unusable. In that build, a message
+ * with very large properties blocked the timers, and an offset commit with a very long consumer
+ * group name stopped the broker group.
+ */
 final class StuckStoreTest {
     @Test
     void recoversEverythingThatWasAcknowledged(@TempDir Path directory) throws IOException {
@@ -80,7 +84,8 @@ final class StuckStoreTest {
             broker.await("blocked timers", () -> !broker.failures.isEmpty());
             broker.ok(committingPull("g".repeat(391), "Orders"));
             broker.await("a stopped group", () -> !broker.isMaster());
-            // A crash leaves the record with the offset in the journal, to be applied again.
+            // Halt without a shutdown, so that the offset commit stays in the journal and is
+            // applied again at the next start.
             Runtime.getRuntime().halt(0);
         }
     }

@@ -128,8 +128,8 @@ final class LeaseSimulation {
     }
 
     /**
-     * Attempts a failover. It is called continuously, because safety must not depend on when the
-     * mirror suspects the primary.
+     * Attempts a failover. The simulation calls this continuously, because safety must not depend
+     * on when the mirror site detects a failure of the primary.
      */
     private void tryFailover() {
         SiteQuorum quorum = quorum(NetworkLink.MIRROR_WITNESS, null);
