@@ -211,10 +211,10 @@ public final class GroupEngine {
                         clock,
                         commands);
 
-        // Every hook runs in this order. Sends come first, so that held sends get the space that
-        // a commit frees in the pipeline. The disk is polled before retention and pending
-        // messages act on its usage. Retention starts the clock guard before transaction checks
-        // consult it.
+        // The features are always called in this order. Sends come first, so that waiting sends get
+        // the pipeline capacity that a commit frees. The disk guard precedes retention and pending
+        // messages, which use its measurement. Retention precedes pending messages because it
+        // starts the clock guard, which transaction checks use.
         features = new GroupFeatures(sends, locks, pops, disk, retention, pending);
         new PeriodicTasks(executor, lifecycle, site, features).start();
     }
@@ -233,7 +233,10 @@ public final class GroupEngine {
         return offsets;
     }
 
-    /** Returns the offset resets that survive a failover. */
+    /**
+     * Returns the log of consumer offset resets, which lets a new master enforce them after a
+     * failover.
+     */
     public ResetLog resets() {
         return resets;
     }
@@ -255,7 +258,9 @@ public final class GroupEngine {
         return new RetentionControl(retention, commands);
     }
 
-    /** Returns the holds that limit how far the log is trimmed. */
+    /**
+     * Returns the registry through which features keep retention from deleting parts of the log.
+     */
     public TrimHolds trimHolds() {
         return retention.holds();
     }

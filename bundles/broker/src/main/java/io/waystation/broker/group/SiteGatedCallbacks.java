@@ -19,12 +19,18 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Routes changes of mastership through the {@link SiteGate}. Confined to the group's executor. */
+/**
+ * Decorates the engine's {@link ReplicaCallbacks}, so that a master writes only while the {@link
+ * SiteGate} allows its disaster-recovery site to write. Confined to the group's executor.
+ */
 final class SiteGatedCallbacks implements ReplicaCallbacks {
     private final ReplicaCallbacks engine;
     private final SiteGate gate;
 
-    /** The engine's dependencies that the gate needs in addition to the lifecycle callbacks. */
+    /**
+     * The engine's state, disk check, role listener and failure handler, which the {@link SiteGate}
+     * uses.
+     */
     record Parts(
             GroupState state,
             BooleanSupplier isDiskFull,

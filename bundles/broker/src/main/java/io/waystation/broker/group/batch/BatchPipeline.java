@@ -41,8 +41,9 @@ public final class BatchPipeline {
     private static final int UNCOMMITTED_BATCHES_MAX = 1024;
 
     /**
-     * Once this many batches await their response, an open batch smaller than {@link #SMALL_BYTES}
-     * is not proposed until one of them completes.
+     * Limit on the uncommitted batches whose callers still await a response. At this limit, an open
+     * batch smaller than {@link #SMALL_BYTES} keeps collecting entries until one of those batches
+     * completes.
      */
     private static final int SMALL_BATCHES_MAX = 2;
 
@@ -51,7 +52,10 @@ public final class BatchPipeline {
     /** How long a batch that no caller waits for stays open to collect more entries. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** How often a batch that waits for a hand-over checks whether that has failed. */
+    /**
+     * Polling interval while a mastership hand-over delays the open batch. The batch is proposed if
+     * the hand-over fails.
+     */
     private static final long HAND_OVER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final SerialExecutor executor;
@@ -71,7 +75,10 @@ public final class BatchPipeline {
     /** True if the open batch is to be proposed as soon as possible, without lingering. */
     private boolean isUrgent;
 
-    /** True if the open batch is delayed by the throttle of a DR link or by a hand-over. */
+    /**
+     * True while the proposal of the open batch is delayed, either by disaster-recovery throttling
+     * or by a mastership hand-over.
+     */
     private boolean isDelayed;
 
     /** True if the replica accepted the most recent proposal. */
@@ -132,8 +139,8 @@ public final class BatchPipeline {
      *
      * @param onFailure called when the replica fails fatally
      * @param isDiskFull returns whether a rejected proposal is due to a full disk
-     * @param isHandingOver returns whether the open batch must wait, so that the successor gets the
-     *     whole log
+     * @param isHandingOver returns whether a mastership hand-over is in progress. The open batch
+     *     waits meanwhile, so that the next master can catch up with the whole log
      */
     public BatchPipeline(
             SerialExecutor executor,
@@ -209,8 +216,8 @@ public final class BatchPipeline {
     }
 
     /**
-     * Like {@link #open}, but for an entry that no caller waits for. The batch lingers briefly to
-     * collect later entries, so the entry can be lost if the process ends.
+     * Like {@link #open}, but for an entry that no caller waits for. The batch stays open briefly
+     * to collect later entries, so the entry can be lost if the process exits.
      */
     public BatchBuilder openLingering(int bytes) {
         ensureOpen(bytes);
@@ -374,9 +381,9 @@ public final class BatchPipeline {
     }
 
     /**
-     * Marks a batch as no longer awaiting the response to its sends.
+     * Records that the sends of a batch no longer await a response.
      *
-     * @return false if the batch was already marked
+     * @return false if this was already recorded
      */
     private boolean markResponded(Uncommitted batch) {
         boolean wasAwaiting = !batch.isResponded;

@@ -36,8 +36,8 @@ public record Refusal(Reason reason, String text) {
         /** The receipt's delivery is already settled, has a newer receipt, or never existed. */
         RECEIPT_UNKNOWN,
         /**
-         * The scheduled message or transaction has already ended, or no longer accepts this
-         * command.
+         * The scheduled message was already delivered or recalled, or the transaction is already
+         * resolved or no longer accepts this command.
          */
         OVER,
         /** The request is invalid for any other reason. */

@@ -42,7 +42,7 @@ public record GroupSetup(
         Supplier<DiskUsage> disk) {
 
     /**
-     * The rules for automatic creation and the message size limit.
+     * The rules for creating topics and consumer groups automatically, and the message size limit.
      *
      * @param createsTopics whether a send to a missing topic creates it
      * @param queues the maximum number of queues of such a topic, 1 to {@link
@@ -126,8 +126,8 @@ public record GroupSetup(
         }
 
         /**
-         * Returns this policy with only its disk limit. It applies while the group's options are
-         * unknown, since they may extend the age and size limits.
+         * Returns a copy of this policy without the age and size limits. Use it until the group's
+         * options are known, because they may raise those limits.
          */
         public Retention diskLimitOnly() {
             return new Retention(0, 0, diskPercentMax);

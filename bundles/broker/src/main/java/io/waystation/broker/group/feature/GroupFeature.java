@@ -22,8 +22,8 @@ public interface GroupFeature {
     default void stop(Refusal refusal) {}
 
     /**
-     * Called when the master cannot commit for now, or is about to change its strategy. Commands
-     * that wait for space in the pipeline must be refused.
+     * Refuses the commands that are waiting for capacity in the write pipeline. Called when the
+     * master is temporarily unable to commit, or is about to change its replication strategy.
      */
     default void refuseWaiting(Refusal refusal) {}
 

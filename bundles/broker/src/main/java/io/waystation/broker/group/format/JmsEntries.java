@@ -9,13 +9,14 @@ import io.waystation.spi.store.StateChanges;
 import java.nio.ByteBuffer;
 
 /**
- * The log entries of JMS. They record the master's decisions as plain row changes, so a replica
- * evaluates no selector and reads no clock. Part of the disk format:
+ * Encodes and decodes the JMS log entries. They record the master's decisions as puts and deletes
+ * in the state table, so applying them needs neither message selectors nor a clock. The layout is
+ * part of the disk format:
  *
  * <pre>
  * JMS_PAYLOAD  an envelope or a chunk, addressed by the entry's position
- * JMS_STATE    repeated: int8 operation (0 delete, 1 put, 2 put of an absent key),
- *              int16 key length, key, and for a put int32 value length, value
+ * JMS_STATE    repeated: int8 operation (0 delete, 1 put, 2 put of an absent key), int16 key length,
+ *              key, and for a put int32 value length, value
  * </pre>
  */
 public final class JmsEntries {

@@ -23,7 +23,8 @@ public final class Names {
     public static final int GROUP_CHARS_MAX = 255;
 
     /**
-     * Length of the POP retry topic for the longest group and topic names. It fits in a state key.
+     * Length of the longest POP retry topic name, which combines a consumer group name and a topic
+     * name. A name of this length still fits in a state table key.
      */
     private static final int DERIVED_TOPIC_CHARS_MAX =
             RETRY_PREFIX.length() + GROUP_CHARS_MAX + 1 + TOPIC_CHARS_MAX;
@@ -98,14 +99,17 @@ public final class Names {
     }
 
     /**
-     * Returns the POP retry topic of feature level 1. Different group and topic pairs can map to
-     * the same name.
+     * Returns the name of the POP retry topic that is used at feature level 1. The name is
+     * ambiguous: different pairs of consumer group and topic can produce the same one.
      */
     public static String popRetryTopic(String group, String topic) {
         return RETRY_PREFIX + group + "_" + topic;
     }
 
-    /** Returns the unambiguous POP retry topic, as RocketMQ's retry topic V2 names it. */
+    /**
+     * Returns the name of the POP retry topic in RocketMQ's V2 format, which is unique for each
+     * pair of consumer group and topic.
+     */
     public static String popRetryTopicV2(String group, String topic) {
         return RETRY_PREFIX + group + "+" + topic;
     }

@@ -3,14 +3,14 @@ package io.waystation.broker.group.format;
 import java.nio.ByteBuffer;
 
 /**
- * An open POP delivery. The message is invisible to other consumers until the invisible time
- * expires.
+ * An open POP delivery: a message that was delivered to a consumer and is not settled yet. The
+ * message is invisible to other consumers until the invisible time expires.
  *
  * @param invisibleMs the invisible time, counted from the POP time in the receipt
  * @param attempts the number of deliveries of the message from this queue; more than 1 only in
  *     ordered POP
  * @param isOrdered whether later messages in the queue wait until this delivery is settled
- * @param isSuspended whether the next delivery does not count as another attempt
+ * @param isSuspended true if the next delivery is not counted as another attempt
  */
 public record PopDelivery(
         PopReceipt receipt,

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds the messages in the records of a log tail, applied or not. Not thread-safe. */
+/**
+ * Extracts the messages from the records at the end of a log (its tail), whether or not those
+ * records were applied. Not thread-safe.
+ */
 public final class RecordMessages {
     /** Byte offset of the system flag within a stored message. */
     private static final int SYSTEM_FLAG_AT = 36;
@@ -36,16 +39,16 @@ public final class RecordMessages {
     }
 
     /**
-     * Creates a reader for the entire log of a retained store. The group may have none of its
-     * records.
+     * Creates a reader for the entire log of a store that was set aside. Unlike the constructor, it
+     * does not assume that the group still has any of that log's records.
      */
     public static RecordMessages ofWholeLog() {
         return new RecordMessages(true);
     }
 
     /**
-     * Collects a record's recalls and transactions. Call it for all records of the tail before
-     * reading any of them.
+     * Notes which scheduled messages a record recalls, and which transactions it begins or ends.
+     * Call it for every record of the tail before the first call to {@link #read}.
      */
     public void survey(BatchRecord record) {
         start = Math.min(start, record.position());
@@ -70,8 +73,9 @@ public final class RecordMessages {
     }
 
     /**
-     * Returns whether a {@code TIMER_END} entry is a delivery rather than a recall. A delivery
-     * directly follows its message, and is not written before the due time.
+     * Returns whether a {@code TIMER_END} entry records the delivery of a scheduled message rather
+     * than its recall. The entry of a delivery directly follows the delivered message, and is never
+     * written before the due time.
      */
     private static boolean isDelivery(
             BatchRecord record, BatchRecord.Entries end, boolean isAfterMessage) {
@@ -110,8 +114,9 @@ public final class RecordMessages {
                 case EntryKind.TIMER_END -> {
                     if (isDelivery(record, entries, isAfterMessage)) {
                         KeptMessage last = messages.removeLast();
-                        // Unless this is the only copy, the timer entry is also read or the new
-                        // master already has it.
+                        // Allow republishing only if this is the only copy of the message.
+                        // Otherwise its TIMER entry is read from this log too, or the new master
+                        // already has that entry.
                         boolean isOnlyCopy = isEntireLog && endedPosition(entries) < start;
                         messages.add(
                                 new KeptMessage(
@@ -122,7 +127,9 @@ public final class RecordMessages {
                     }
                 }
                 case EntryKind.HALF_END -> {
-                    // The new master resolves a transaction itself if it began before the tail.
+                    // Allow republishing of a committed half message, unless its transaction began
+                    // before the tail. The new master has that half message and resolves the
+                    // transaction itself.
                     if (isAfterMessage
                             && messages.getLast().kind() == Kind.DELIVERED
                             && (isEntireLog || endedPosition(entries) >= start)) {

@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 
 /** Applies {@code OFFSET_RESET} entries, whose layout {@link EntryCodec} describes. */
 public final class ResetEntries {
-    /** The offset that marks a reset as adopted by the consumers. */
+    /**
+     * The special offset that marks a reset as adopted, meaning that the consumers have switched to
+     * the new offset.
+     */
     public static final long ADOPTED = -1;
 
     private ResetEntries() {}

@@ -34,10 +34,10 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
     }
 
     /**
-     * Returns the locally stored checkpoint, or an initial one, for a master whose log has no
-     * checkpoint.
+     * Returns the checkpoint from this node's log metadata, or an initial checkpoint if there is
+     * none. A master uses it if the replicated log contains no checkpoint.
      *
-     * @param activeMs a time at which the group is known to have run
+     * @param activeMs a time at which the group is known to have been running
      */
     public static RetentionCheckpoint readLocal(LogMeta meta, long activeMs) {
         RetentionCheckpoint local = decode(meta.get(LOCAL_NAME));
@@ -51,8 +51,8 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
     }
 
     /**
-     * Stores this checkpoint in the log's local metadata, as feature level 1 requires. Returns
-     * false if the disk is full.
+     * Stores this checkpoint in this node's log metadata. This is used at feature level 1, which
+     * has no log entry for checkpoints. Returns false if the disk is full.
      */
     public boolean saveLocally(LogMeta meta) {
         ByteBuffer value = ByteBuffer.allocate(LENGTH);

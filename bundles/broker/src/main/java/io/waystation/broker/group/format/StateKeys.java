@@ -10,7 +10,8 @@ import java.util.function.BiConsumer;
  * The keys of the group's state table; part of the disk format. The first byte of a key is a letter
  * that identifies its type. In the layouts below, 0 and 1 are single bytes.
  */
-// Nobody modifies the key arrays, and a copy would be allocated for every applied record.
+// The public key arrays are never modified. Defensive copies would cost an allocation for every
+// applied record.
 @SuppressWarnings("MutablePublicArray")
 public final class StateKeys {
     /** Prefix of topics. Key: the topic name. Value: the body of the topic's log entry. */
@@ -74,8 +75,8 @@ public final class StateKeys {
     public static final byte RETAINED = 'r';
 
     /**
-     * Key of the copy summary. Value: int64 position before which pending messages are copied,
-     * int64 total size of the copies.
+     * Key of the summary of the pending messages that were copied out of the trimmed log. Value:
+     * int64 position before which they have been copied, int64 total size of the copies.
      */
     public static final byte[] RETAINED_SUMMARY = {'r', 2};
 
@@ -128,7 +129,10 @@ public final class StateKeys {
         return new DueEntry(number(key, 1), number(key, 1 + Long.BYTES));
     }
 
-    /** Returns the key of a pending message's index row or copy, by position. */
+    /**
+     * Returns the {@link #RETAINED} key for the pending message at a log position: the key of its
+     * copy if {@code isCopy} is true, and of its index row otherwise.
+     */
     public static byte[] retained(boolean isCopy, long position) {
         return ByteBuffer.allocate(2 + Long.BYTES)
                 .put(RETAINED)

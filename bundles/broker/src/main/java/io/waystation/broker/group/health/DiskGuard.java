@@ -21,9 +21,9 @@ public final class DiskGuard implements GroupFeature {
     private static final long POLL_BYTES_MIN = 1 << 20;
 
     /**
-     * The disk is polled again once this fraction (one in so many) of the space above the reserve
-     * is written. Each message is written twice, to the journal and to LMDB, and other writers
-     * share the disk.
+     * Triggers an early disk poll: the free space above the reserve is divided by this value, and
+     * the disk is polled again after that many bytes are written. The margin is needed because each
+     * message is written twice, to the journal and to LMDB, and other writers share the disk.
      */
     private static final int POLL_DIVISOR = 4;
 
@@ -75,7 +75,7 @@ public final class DiskGuard implements GroupFeature {
     public DiskUsage poll() {
         DiskUsage usage = disk.get();
         StoreStatus status = store.status();
-        // Data that is only in the journal will be written again to LMDB.
+        // Data that is only in the journal so far still needs disk space for its copy in LMDB.
         long unstored = status.appendedPosition() - status.storedPosition();
         freeBytes = status.isDiskFull() ? -1 : usage.usable() - unstored;
         reserveBytes = usage.reserveBytes();
@@ -103,18 +103,24 @@ public final class DiskGuard implements GroupFeature {
         return freeBytes < reserveBytes / kind.reserveDivisor;
     }
 
-    /** Accounts for a new message, and returns whether it must be refused. */
+    /**
+     * Counts the size of a new message towards the next disk poll, and returns whether the message
+     * must be refused.
+     */
     public boolean isFullFor(long bytes) {
         return isFullFor(Write.SEND, bytes);
     }
 
-    /** Accounts for a write, and returns whether it must be refused. */
+    /**
+     * Counts the size of a write towards the next disk poll, and returns whether the write must be
+     * refused.
+     */
     public boolean isFullFor(Write kind, long bytes) {
         account(bytes);
         return isFull(kind);
     }
 
-    /** Accounts for bytes that are about to be written. */
+    /** Counts bytes that are about to be written towards the next disk poll. */
     public void account(long bytes) {
         bytesUntilPoll -= bytes;
         if (bytesUntilPoll < 0) {

@@ -36,7 +36,8 @@ public record DiskUsage(long total, long usable) {
     }
 
     /**
-     * Returns by how much the used space exceeds a share of the disk; not positive if it does not.
+     * Returns the number of used bytes above the given percentage of the disk. The result is zero
+     * or negative if usage does not exceed that percentage.
      */
     public long bytesOver(int percent) {
         return total - usable - total / 100 * percent;

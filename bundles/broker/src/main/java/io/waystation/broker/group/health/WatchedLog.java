@@ -52,7 +52,8 @@ public final class WatchedLog implements MessageLog {
                         durable.run();
                     });
         } catch (RuntimeException e) {
-            // A failed fsync stops the replica, which is not a stall.
+            // Count all fsyncs as completed, so that this failure is not also reported as a stalled
+            // disk. A failed fsync stops the replica.
             fsyncs.completed.set(fsyncs.started.get());
             throw e;
         }

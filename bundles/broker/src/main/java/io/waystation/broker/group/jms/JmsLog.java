@@ -35,7 +35,10 @@ public final class JmsLog {
     private final CommandDispatcher dispatcher;
     private final SendWriter sends;
 
-    /** Messages for the first queue of a RocketMQ topic, which is created if it does not exist. */
+    /**
+     * Messages to export from JMS to the first queue of a RocketMQ topic. The topic is created if
+     * it does not exist.
+     */
     public record Export(String topic, List<MessageDraft> messages) {}
 
     public JmsLog(
@@ -72,8 +75,8 @@ public final class JmsLog {
     }
 
     /**
-     * Returns whether the disk lacks space for relocated copies of this size. Such copies help to
-     * free the log, so they may use half of the disk's reserve.
+     * Returns whether the disk lacks space to copy this many bytes of old payloads to the end of
+     * the log. Such copies allow the log to be trimmed, so they may use half of the disk's reserve.
      */
     public boolean isReserveFullFor(long bytes) {
         return disk.isFullFor(DiskGuard.Write.DELIVERY, bytes);
@@ -96,7 +99,10 @@ public final class JmsLog {
         return found.isEmpty() ? null : found.getFirst();
     }
 
-    /** Appends a payload and returns its position. It has no effect until a row refers to it. */
+    /**
+     * Appends a payload to the log and returns its position. The payload has no effect until a row
+     * of the state table refers to that position.
+     */
     public long appendPayload(byte[] payload, Completion completion) {
         BatchBuilder batch = pipeline.open(payload.length);
         long position = batch.nextPosition();
@@ -107,11 +113,12 @@ public final class JmsLog {
     }
 
     /**
-     * Appends row changes, which take effect atomically.
+     * Appends changes to rows of the state table. They take effect atomically.
      *
-     * @param export written in the same record
-     * @param isValid checked last, because making room may fail the previous batch, on which the
-     *     changes depend; if false, nothing is appended or completed
+     * @param export messages to write in the same record, or null
+     * @param isValid returns whether the changes still apply; if not, nothing is appended and the
+     *     completion is not called. It is checked after the batch is opened, because opening may
+     *     fail the previous batch, and the changes may depend on that batch
      */
     public void appendChanges(
             StateChanges changes,
@@ -129,7 +136,10 @@ public final class JmsLog {
         }
     }
 
-    /** Completes when everything appended so far is committed, possibly before returning. */
+    /**
+     * Runs the completion once everything appended so far is committed. This may happen before the
+     * method returns.
+     */
     public void awaitCommit(Completion completion) {
         pipeline.completeAfterCommit(completion);
     }

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 /**
  * The parts of a group that the JMS service uses.
  *
- * @param isClockSuspect whether the clock has jumped and is unconfirmed; call it on the master's
- *     executor
+ * @param isClockSuspect returns whether the wall clock has jumped and no operator has confirmed the
+ *     new time yet; call it on the master's executor
  */
 public record JmsPorts(
         JmsLog log,

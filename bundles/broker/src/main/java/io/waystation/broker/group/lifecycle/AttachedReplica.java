@@ -171,8 +171,9 @@ final class AttachedReplica implements AutoCloseable {
     // --- rebuild
 
     /**
-     * Returns whether the strategy elects its own master and the given other replicas do not form a
-     * majority without this one.
+     * Returns whether a self-electing group needs this replica's vote, because the given other
+     * replicas are not a majority without it. Returns false if the strategy does not elect its own
+     * master.
      */
     boolean isNeededForQuorum(Set<NodeId> others) {
         Set<NodeId> members = new TreeSet<>(decisions.desiredMembers());

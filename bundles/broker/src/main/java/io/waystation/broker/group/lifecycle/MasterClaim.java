@@ -1,6 +1,6 @@
 package io.waystation.broker.group.lifecycle;
 
-/** How certain a replica is that it is the only master of its group. */
+/** The level of assurance that a replica is the only master of its group. */
 public enum MasterClaim {
     /** The replica is not master, or it has neither a lease nor the ability to write. */
     NONE,
@@ -11,6 +11,9 @@ public enum MasterClaim {
      */
     UNCONFIRMED,
 
-    /** The replica holds the lease, or its strategy steps down automatically. */
+    /**
+     * The replica holds the controller's lease, or it is the master of a self-electing strategy,
+     * which makes an outdated master step down automatically.
+     */
     CONFIRMED
 }

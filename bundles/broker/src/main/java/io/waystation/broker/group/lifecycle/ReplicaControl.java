@@ -22,10 +22,10 @@ public final class ReplicaControl {
     }
 
     /**
-     * Withdraws a replica with incorrect data from the group; it never serves as master again. If
-     * the replicas elect their own master, it keeps its vote until the others have a quorum without
-     * it, because a rebuilt replica needs that quorum to rejoin. Call this method repeatedly until
-     * the replica has stopped.
+     * Withdraws a replica with incorrect data from the group; it never serves as master again. In a
+     * group that elects its own master, the replica keeps voting until the others have a quorum
+     * without it, because it needs that quorum to rejoin after its rebuild. Call this method
+     * repeatedly until the replica has stopped.
      *
      * @param successor the node to hand over to if this replica wins an election meanwhile; null if
      *     none is known

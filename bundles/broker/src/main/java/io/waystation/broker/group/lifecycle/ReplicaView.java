@@ -41,7 +41,10 @@ public final class ReplicaView {
         return lifecycle.isMaster() && !site.isStandby();
     }
 
-    /** Returns whether writes wait for a hand-over, so that the successor gets the whole log. */
+    /**
+     * Returns whether a mastership hand-over is in progress. Writes wait meanwhile, so that the
+     * next master can catch up with the whole log.
+     */
     public boolean isHandingOver() {
         AttachedReplica attached = lifecycle.attached();
         return attached != null && attached.decisions().isHandingOver();
@@ -86,7 +89,10 @@ public final class ReplicaView {
         return lifecycle.hasReachedController();
     }
 
-    /** Returns how certain this replica's mastership is. Call it on the group's executor. */
+    /**
+     * Returns the level of assurance that this replica is the only master. Call it on the group's
+     * executor.
+     */
     public MasterClaim claim(long nowNs) {
         AttachedReplica attached = lifecycle.attached();
         if (attached == null || !lifecycle.isMaster()) {

@@ -8,8 +8,8 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import java.nio.ByteBuffer;
 
 /**
- * Connects a group to its replication strategy, and passes on what the other replicas send.
- * Thread-safe; never blocks.
+ * Attaches a replication strategy to a group, and forwards messages from the other replicas to that
+ * strategy. Thread-safe; never blocks.
  */
 public final class StrategyBinding {
     private final ReplicaLifecycle lifecycle;

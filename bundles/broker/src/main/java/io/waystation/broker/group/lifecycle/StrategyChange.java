@@ -17,10 +17,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Moves a group from one replication strategy to another. The master writes a barrier, the final
- * record of the current strategy epoch. Once the barrier is committed, all later records of the old
- * strategy are void, whichever master writes them, and each such master requests the next {@link
- * Era} from the controller. Every replica enters the new epoch when it receives the controller's
- * decision, even if it has not seen the barrier. Confined to the group's executor.
+ * record of the current strategy epoch. Once the barrier is committed, any later record of the old
+ * strategy is invalid, whichever master writes it. From then on, every master of the old strategy
+ * requests the next epoch ({@link Era}) from the controller. A replica enters the new epoch when it
+ * receives the controller's decision, even if it has not seen the barrier. Confined to the group's
+ * executor.
  */
 final class StrategyChange {
     private static final long REQUEST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);

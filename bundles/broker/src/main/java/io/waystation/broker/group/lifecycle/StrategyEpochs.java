@@ -36,7 +36,10 @@ public final class StrategyEpochs {
     private volatile ReplicaEra current;
     private int masterPromotion;
 
-    /** The position of the last barrier that was found to be older than a restore. */
+    /**
+     * The log position of the last barrier that was found to predate a restore from backup, or -1.
+     * Caches the result of {@link #precedesRestore}.
+     */
     private long restoredBarrier = -1;
 
     public StrategyEpochs(MessageLog log, GroupState state, SiteFence site) {
@@ -51,8 +54,8 @@ public final class StrategyEpochs {
     }
 
     /**
-     * Returns whether the barrier of the current epoch is applied. Any later records of this epoch
-     * are void.
+     * Returns whether the barrier that ends the current epoch has been applied. Any later records
+     * of this epoch are invalid.
      */
     public boolean hasEnded() {
         StrategyBarrier end = state.barrier();
@@ -71,15 +74,17 @@ public final class StrategyEpochs {
     }
 
     /**
-     * Returns the decision with its position limits adjusted for this site's strategy. Thread-safe.
+     * Returns the controller's decision with its log position limits adjusted to this site's
+     * disaster-recovery role; see {@link SiteFence#localize}. Thread-safe.
      */
     GroupDecision localize(GroupDecision decision) {
         return decision.withReach(site.localize(decision.reach()));
     }
 
     /**
-     * Returns whether a barrier was written before a restore. A restored group restarts in the
-     * first epoch, so the old cluster's barriers must not end it.
+     * Returns whether a barrier was written before the group was restored from a backup. A restored
+     * group restarts in the first epoch, and a barrier from the original cluster must not end that
+     * epoch.
      */
     private boolean precedesRestore(StrategyBarrier end) {
         if (end.position() != restoredBarrier) {
@@ -142,8 +147,8 @@ public final class StrategyEpochs {
     }
 
     /**
-     * Truncates the void frames that the previous strategy wrote after its barrier. Call it before
-     * starting a strategy.
+     * Truncates the invalid frames that the previous strategy wrote after its barrier. Call it
+     * before starting a strategy.
      */
     void truncateVoidFrames() {
         LogEnd start = current.start();

@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Passes a strategy's events from any thread to the group's executor.
  *
- * <p>Commit notifications are coalesced, but never across another event. An event takes effect
- * after the commits reported before it and before those reported after it, because later commits
- * may cover another master's records at positions that this node had written.
+ * <p>Consecutive commit notifications are coalesced, but their order relative to other events is
+ * preserved. The order matters after a change of master: a later commit may cover the new master's
+ * records at positions where this node had written its own.
  *
  * <p>No event is lost if the executor's queue is full, because the engine also polls the mailbox
  * before each command and on its periodic tick.

@@ -9,16 +9,20 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The lineage of the applied log. It is stored only when an epoch starts. Changed on the group's
- * executor; readable on any thread.
+ * Tracks the {@link Lineage} of the applied log, which records which master wrote each range of
+ * positions. The lineage is saved to the state table only when a new lineage epoch starts. Changed
+ * on the group's executor; readable on any thread.
  */
 public final class LineageState {
-    /** State key of the encoded lineage as of the first record of the newest epoch. */
+    /**
+     * State table key of the encoded lineage. The value is saved with the first record of each
+     * epoch.
+     */
     private static final byte[] KEY = {'L', 'n'};
 
     private volatile Lineage lineage;
 
-    /** Loads the lineage from a store that applies no record meanwhile. */
+    /** Loads the lineage from a store. No record may be applied to the store during this call. */
     public LineageState(GroupStore store) {
         byte[] value = store.state().get(KEY);
         Lineage stored = value == null ? Lineage.EMPTY : Lineage.decode(ByteBuffer.wrap(value));
@@ -31,7 +35,7 @@ public final class LineageState {
                         StoreLineage.checksumBefore(store.log(), end));
     }
 
-    /** Returns whether a key of the state holds the lineage. */
+    /** Returns whether the given state table key is the one under which the lineage is stored. */
     public static boolean isKey(byte[] key) {
         return Arrays.equals(key, KEY);
     }

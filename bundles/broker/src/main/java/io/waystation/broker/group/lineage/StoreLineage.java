@@ -8,7 +8,10 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.GroupStore;
 
-/** Reads and compares the lineages of open stores that do not change meanwhile. Methods block. */
+/**
+ * Reads and compares the {@link Lineage} of open stores. The stores must not change during a call.
+ * All methods block.
+ */
 public final class StoreLineage {
     private StoreLineage() {}
 
@@ -29,9 +32,9 @@ public final class StoreLineage {
     }
 
     /**
-     * Returns whether two stores are proven to have the same records up to a position. If their
-     * lineages are inconclusive, as before feature level 3, the checksums of the records that end
-     * there are compared.
+     * Returns whether two stores are proven to have the same records up to the given position. The
+     * lineages may be inconclusive, for example for logs written below feature level 3. In that
+     * case, this method compares the checksums of the records that end at that position.
      */
     public static boolean agreeUpTo(GroupStore first, GroupStore second, long position) {
         Lineage.Comparison comparison = appended(first).compare(appended(second));

@@ -87,7 +87,8 @@ public final class OffsetWriter implements OffsetCommands {
             pipeline.completeAfterCommit(completion);
         }
         if (resetsPop) {
-            // Offsets are written last in a batch, and would reset a POP delivery that joined it.
+            // Close the batch. Offsets are written at the end of a batch, so they would otherwise
+            // also discard any POP delivery that is added to it later.
             pipeline.seal();
         }
     }
@@ -124,8 +125,9 @@ public final class OffsetWriter implements OffsetCommands {
     }
 
     /**
-     * Starts the consumer groups of a topic at the beginning of the queues that are added to it.
-     * Without an offset they would start at the end, and skip what arrives before they notice.
+     * Sets the offsets of a topic's consumer groups to the beginning of each newly added queue.
+     * Without an offset, a group would start at the end of the queue and miss the messages sent
+     * before it discovers the queue.
      */
     void startInAddedQueues(TopicSettings topic, int readQueues) {
         flushAsyncOffsets();
@@ -187,8 +189,8 @@ public final class OffsetWriter implements OffsetCommands {
         if (changed != null) {
             return changed == offset;
         }
-        // With open POP deliveries, even an unchanged offset is written, because it makes their
-        // messages available again.
+        // An offset counts as changed if the POP position differs from it. Writing it discards the
+        // open POP deliveries, which makes their messages available again.
         QueueKey key = new QueueKey(group, queue);
         Long popNext = overlay.popNext(key);
         return overlay.isSameOffset(key, offset) && (popNext == null || popNext == offset);

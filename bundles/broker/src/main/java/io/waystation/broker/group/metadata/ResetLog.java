@@ -18,8 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records the offset resets that running consumers have yet to adopt, so that the next master
- * enforces them. Below feature level 2 only the offsets are written. Thread-safe.
+ * Records consumer offset resets in the log until the running consumers have adopted them, that is,
+ * switched to the new offsets. This lets the next master enforce a reset after a failover. Below
+ * feature level 2, only the new offsets are written. Thread-safe.
  */
 public final class ResetLog {
 

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the metadata that a group keeps on the heap. Only additions are refused, so a store that
- * already holds more keeps working. Counts are of applied state: writes in flight can exceed them.
- * Each method returns null if there is room. Confined to the group's executor.
+ * Limits the amount of metadata that a group keeps on the heap. Only additions are refused, so a
+ * store that already exceeds a limit keeps working. Only applied state is counted, so writes in
+ * flight can exceed a limit. Each check returns a refusal, or null if the limit is not reached.
+ * Confined to the group's executor.
  */
 public final class StateLimits {
     static final int TOPICS_MAX = 100_000;

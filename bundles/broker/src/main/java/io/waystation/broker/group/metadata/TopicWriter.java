@@ -106,7 +106,9 @@ public final class TopicWriter implements TopicCommands {
         write(pipeline.open(length(settings.name())), settings, false);
         pipeline.complete(reply.with(settings));
         if (existing != null) {
-            // Offsets are written last in a batch, and would reset a POP delivery that joined it.
+            // Close the batch, which may contain start offsets for added queues. Offsets are
+            // written at the end of a batch, so they would otherwise discard any POP delivery that
+            // is added to it later.
             pipeline.seal();
         }
     }

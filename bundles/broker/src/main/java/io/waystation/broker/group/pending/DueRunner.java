@@ -47,8 +47,8 @@ final class DueRunner {
     /** The operation to run for each due entry. */
     interface Action {
         /**
-         * The result for an entry that cannot be processed. The entry is skipped for the rest of
-         * this mastership.
+         * The return value of {@link #run} for an entry that cannot be processed. The entry is
+         * skipped until a node next becomes master.
          */
         long SKIPPED = -1;
 
@@ -89,7 +89,9 @@ final class DueRunner {
         wake.run();
     }
 
-    /** Schedules a round if the records just applied added a new earliest entry. */
+    /**
+     * Schedules a round if the records just applied added an entry that is due before all others.
+     */
     void wakeIfNewEarliest() {
         if (window.takeHasNewEarliest()) {
             wake.run();
@@ -148,14 +150,16 @@ final class DueRunner {
     }
 
     /**
-     * Runs the action for one entry. If the action throws, the engine abandons the round; an entry
-     * that caused the exception is removed so that the next round can succeed.
+     * Runs the action for one entry. An exception is rethrown, which aborts the round. If the entry
+     * itself caused the exception, it is first removed from the window so that the next round can
+     * succeed.
      */
     private long runOrSetAside(DueEntry due) {
         try {
             return action.run(due);
         } catch (RuntimeException e) {
-            // A WaystationException is about the group or its store, not about this message.
+            // Keep the entry after a WaystationException, which indicates a problem with the group
+            // or its store rather than with this message.
             if (!(e instanceof WaystationException)) {
                 window.remove(due);
                 listener.onUnreadable(due.position());

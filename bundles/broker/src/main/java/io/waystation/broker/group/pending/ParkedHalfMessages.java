@@ -23,8 +23,8 @@ final class ParkedHalfMessages {
     private static final int GROUPS_MAX = 1_000;
 
     /**
-     * Maximum number of half messages released per producer group and call. Clients queue at most
-     * 2,000 check requests and drop the rest.
+     * Maximum number of half messages that one call to {@link #takeReady} returns for each producer
+     * group. Clients queue at most 2,000 transaction check requests and drop the rest.
      */
     private static final int RELEASED_PER_GROUP_MAX = 1_000;
 

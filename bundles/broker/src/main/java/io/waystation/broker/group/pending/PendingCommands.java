@@ -16,6 +16,9 @@ public interface PendingCommands {
      */
     void recall(long deliverAtMs, long firstKey, Completion completion);
 
-    /** Commits or rolls back a transaction. Refused with {@code OVER} if it has already ended. */
+    /**
+     * Commits or rolls back a transaction. Refused with {@code OVER} if the transaction is already
+     * resolved.
+     */
     void endTransaction(TransactionEnd end, Completion completion);
 }

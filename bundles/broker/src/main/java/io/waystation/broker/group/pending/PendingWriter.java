@@ -108,7 +108,10 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         parked.clear();
     }
 
-    /** Schedules a round if the records just applied added a new earliest pending message. */
+    /**
+     * Schedules processing if the records just applied added a pending message that is due before
+     * all others.
+     */
     @Override
     public void applied() {
         timers.wakeIfNewEarliest();
@@ -347,8 +350,8 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
     }
 
     /**
-     * Returns a batch with space for the message, its end entry and a topic that may have to be
-     * created.
+     * Returns a batch with space for the message, its {@code TIMER_END} or {@code HALF_END} entry,
+     * and a topic entry in case a topic must be created.
      */
     private BatchBuilder open(PendingMessage.Content content) {
         sends.account(content.length());

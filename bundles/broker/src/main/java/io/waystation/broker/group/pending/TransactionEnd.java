@@ -10,9 +10,9 @@ import java.util.function.Predicate;
  * @param producerGroup the requesting producer group, which must own the half message
  * @param isCommit true to commit the message, false to roll it back
  * @param isCheckResponse whether this is the response to a transaction check
- * @param matches tests whether a stored message is the one that the producer means. The position is
- *     not enough: it can be reused after a restore, or after the failure of an {@code async} master
- *     of an earlier release
+ * @param matches tests whether a stored message is the one that the request refers to. The position
+ *     alone is not enough, because it can be reused after a restore from backup, or after an {@code
+ *     async} master that ran an earlier release has failed
  */
 public record TransactionEnd(
         long position,

@@ -20,14 +20,17 @@ import java.util.concurrent.TimeUnit;
 /**
  * Batches POP acknowledgements before they are written to the log. A client may acknowledge each
  * message separately, and waking the group's thread and fsyncing the log for each would dominate
- * the cost of consumption. Under load, acknowledgements therefore linger briefly; an isolated one
- * is written immediately.
+ * the cost of consumption. Under load, acknowledgements are therefore delayed briefly and written
+ * together; an isolated one is written immediately.
  */
 final class PopAcknowledgements {
-    /** How long acknowledgements linger under load. */
+    /** The batching delay for acknowledgements under load. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** The number of acknowledgements per flush from which the following ones linger. */
+    /**
+     * The load threshold for batching. If at least this many acknowledgements were written since
+     * the previous flush, the next flush is delayed by {@link #LINGER_NS}.
+     */
     private static final int LINGER_THRESHOLD = 8;
 
     private static final int QUEUED_MAX = 65_536;
@@ -150,8 +153,8 @@ final class PopAcknowledgements {
             requests++;
             receipts += next.receipts.size();
         }
-        // Opening a batch can end the mastership. The acknowledgements are still queued at this
-        // point, so stop() refuses them.
+        // Open the batch before dequeuing the acknowledgements. Opening can fail and end the
+        // mastership, and stop() then refuses those that are still queued.
         BatchBuilder batch = pipeline.open(PopCodec.receiptsLength(group, receipts));
         long position = batch.nextPosition();
         List<PopReceipt> settled = new ArrayList<>(receipts);

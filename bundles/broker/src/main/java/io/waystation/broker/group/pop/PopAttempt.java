@@ -125,7 +125,7 @@ final class PopAttempt {
         isAtLimit = true;
     }
 
-    /** Returns whether no messages were read because there is no memory for the response. */
+    /** Returns whether reading was skipped because there is not enough memory for the response. */
     boolean isCongested() {
         return isCongested;
     }
@@ -144,7 +144,10 @@ final class PopAttempt {
         return parts;
     }
 
-    /** Returns the open deliveries that this response repeats; they are in no part. */
+    /**
+     * Returns the open deliveries that are sent again because the client repeated its request. They
+     * are not included in {@link #parts}.
+     */
     List<PopDelivery> repeated() {
         return repeated;
     }

@@ -7,13 +7,13 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * A POP request. The caller subclasses it and first receives the messages, then exactly one call to
- * {@link #committed} (the messages now belong to this consumer), {@link #completeEmpty} or {@link
- * #refused}.
+ * A POP request. The caller subclasses it to receive the result. The subclass first receives the
+ * messages, and then exactly one call to {@link #committed} (the messages now belong to this
+ * consumer), {@link #completeEmpty} or {@link #refused}.
  *
- * <p>Only ordered POP always commits the delivery before responding. Otherwise the log entry
- * follows within milliseconds; if the master fails before that, the next master redelivers the
- * messages and rejects their old receipts.
+ * <p>Ordered POP always commits the delivery to the log before responding. Unordered POP may
+ * respond first and write the log entry within milliseconds. If the master fails in between, the
+ * next master redelivers the messages and rejects their old receipts.
  */
 public abstract class PopCommand implements Completion {
     /** The value of {@link Parameters#queueId} that selects any queue of the topic. */
@@ -72,8 +72,8 @@ public abstract class PopCommand implements Completion {
     }
 
     /**
-     * Returns the id with which a client repeats an ordered request whose response was lost, or an
-     * empty string.
+     * Returns the client's attempt id, or an empty string if there is none. A client sends the same
+     * id again to repeat an ordered request whose response was lost.
      */
     protected String attemptId() {
         return "";

@@ -56,11 +56,15 @@ public final class PopReader {
      */
     static final int DELIVERIES_MAX = 200_000;
 
-    /** Retry topics are read first in one of this many requests on average, and last otherwise. */
+    /**
+     * On average, one in this many requests reads the retry topics first. All other requests read
+     * them last.
+     */
     private static final int RETRY_FIRST_ONE_IN = 5;
 
     /**
-     * A read that takes longer than this is considered lost, and its queues can be claimed again.
+     * Maximum time for which a POP request has exclusive use of the queues that it is reading.
+     * After that, its read is considered lost and other requests may claim the queues.
      */
     private static final long CLAIM_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -105,10 +109,11 @@ public final class PopReader {
     }
 
     /**
-     * The dependencies of POP other than the group's state and writers.
+     * The services that POP handling uses: a clock, a source of randomness, the command dispatcher
+     * and an expiry callback.
      *
-     * @param expired called for deliveries that have expired and will not be redelivered from their
-     *     own queue
+     * @param expired called for each expired delivery whose message the host must move to a retry
+     *     or dead-letter topic, or drop
      */
     public record Context(
             NodeClock clock,
@@ -346,9 +351,10 @@ public final class PopReader {
     }
 
     /**
-     * Returns the range that redelivers the open deliveries of an ordered queue, which precede any
-     * new message. Returns null until all of them have expired, unless the request is a repeat, and
-     * also if one must first be dead-lettered.
+     * Returns the range for redelivering the open deliveries of an ordered queue, which must be
+     * consumed before any new message. Returns null while any of them has not expired, unless the
+     * client is repeating its request. Also returns null if one of them must first be moved to the
+     * dead-letter topic.
      */
     private @Nullable Range redeliveryRange(
             Source source, List<PopDelivery> unsettled, long min, boolean isRepeat) {
@@ -384,8 +390,8 @@ public final class PopReader {
         if (source.isRetry() || attempt.poll().command().parameters().isFromFirst()) {
             return true;
         }
-        // For an empty queue, record the start offset now: the queue may no longer be young at the
-        // next request.
+        // Return false for an empty queue, so that the caller records its end as the start offset
+        // now. By the next request, the queue may no longer count as young (see YoungQueues).
         return queue.minOffset() < queue.nextOffset() && YoungQueues.isYoung(queue, store.status());
     }
 

@@ -4,18 +4,24 @@ import io.waystation.spi.store.QueueIndex;
 import io.waystation.spi.store.StoreStatus;
 
 /**
- * Decides whether a consumer group without an offset starts at a queue's first message even though
- * it asks for the last one. As in RocketMQ this holds while the queue is young, so that a consumer
- * that starts shortly after its producer misses nothing. Thread-safe; may read the queue index from
- * the disk.
+ * Decides whether a queue is young, meaning that its first message is near the end of the log. As
+ * in RocketMQ, a consumer group without an offset starts at the first message of a young queue,
+ * even if it is configured to start at the end. A consumer that starts shortly after its producer
+ * therefore misses nothing. Thread-safe; may read the queue index from the disk.
  */
 public final class YoungQueues {
-    /** A queue is young until this much has been written to the log after its first message. */
+    /**
+     * A queue counts as young until this many bytes have been written to the log after its first
+     * message.
+     */
     private static final long YOUNG_BYTES = 4L << 30;
 
     private YoungQueues() {}
 
-    /** Returns whether the queue is young and still has its first message, or never had one. */
+    /**
+     * Returns whether the queue is young and retention has deleted none of its messages. A queue
+     * that has never had a message counts as young.
+     */
     public static boolean isYoung(QueueIndex queue, StoreStatus store) {
         long first = queue.minOffset();
         // A queue that is first written after an unclean election begins with an offset gap.

@@ -66,9 +66,11 @@ public abstract class SendCommand implements Completion {
     }
 
     /**
-     * Returns whether the response must wait for the commit under every strategy. A producer
-     * identifies a half message by its position, which a failover can reuse until then. A consumer
-     * moves its offset past a message once its retry or dead letter is acknowledged.
+     * Returns whether the response must wait for the commit, even under a strategy that
+     * acknowledges early. This applies to a half message, because the producer identifies it by its
+     * log position, and a failover can reuse an uncommitted position. It also applies to retry and
+     * dead-letter messages, because the consumer moves its offset past the original message as soon
+     * as it gets the response.
      */
     @Override
     public final boolean needsCommit() {

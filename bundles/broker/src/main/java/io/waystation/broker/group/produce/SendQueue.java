@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Queues sends for the group's executor, and limits their total size. Thread-safe. */
 public final class SendQueue {
-    /** Limits the sends that are queued and not yet written. */
+    /** Maximum total size of the sends that are queued and not yet written. */
     private static final long QUEUED_BYTES_MAX = 64L << 20;
 
     private final SerialExecutor executor;

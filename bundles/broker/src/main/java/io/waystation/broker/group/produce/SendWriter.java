@@ -175,7 +175,8 @@ public final class SendWriter implements GroupFeature {
     }
 
     /**
-     * Writes messages to a topic's first queue, creating it in this group only if it is missing.
+     * Writes messages to the first queue of a topic. A missing topic is created with one queue, and
+     * only in this broker group.
      */
     public void deliverAll(BatchBuilder batch, String name, List<MessageDraft> drafts) {
         if (overlay.open(name) == null) {
@@ -239,7 +240,8 @@ public final class SendWriter implements GroupFeature {
             return new Refusal(
                     Reason.NO_PERMISSION, "topic " + command.topic() + " is not writable");
         }
-        // Producers keep their route for a while after the write queues shrink.
+        // Accept any readable queue too, because producers keep using their cached route for a
+        // while after the number of write queues is reduced.
         int queues = Math.max(settings.writeQueues(), settings.readQueues());
         if (command.queueId() >= queues) {
             return new Refusal(

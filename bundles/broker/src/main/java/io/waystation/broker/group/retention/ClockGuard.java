@@ -41,7 +41,10 @@ public final class ClockGuard {
         pauseIfBeyond(wallMs - previous.wallMs(), DOWNTIME_MS_MAX);
     }
 
-    /** Compares the wall clock with the monotonic clock, and returns the wall time it checked. */
+    /**
+     * Checks for a clock jump by comparing the wall clock with the monotonic clock. Returns the
+     * wall clock time that was read.
+     */
     public long poll() {
         long previousWallMs = wallMs;
         long previousMonotonicMs = monotonicMs;

@@ -21,9 +21,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Raises the master's retention alarms. There is one for each consumer group and each dead-letter
- * topic, so that a known backlog does not hide a new one; other topics without a consumer group
- * share one. Used on the group's executor.
+ * Raises the master's retention alarms. Each consumer group and each dead-letter topic has its own
+ * alarm, so that a known backlog does not hide a new one. All other topics without a consumer group
+ * share one alarm. Used on the group's executor.
  */
 public final class RetentionAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionAlarms.class);

@@ -47,12 +47,18 @@ public final class RetentionControl {
         dispatcher.post(() -> writer.slaveDisk(usage), refusal -> {});
     }
 
-    /** Confirms the clock, which ends a pause of age retention. Idempotent. */
+    /**
+     * Records the operator's confirmation that the wall clock is correct, which resumes age-based
+     * retention if it is paused. Idempotent.
+     */
     public void resume(Completion completion) {
         dispatcher.post(() -> writer.resume(completion), completion::refused);
     }
 
-    /** Returns whether the clock has jumped and is unconfirmed. Call on the master's executor. */
+    /**
+     * Returns whether the wall clock has jumped and no operator has confirmed the new time yet.
+     * Call it on the master's executor.
+     */
     public boolean isClockSuspect() {
         writer.clockGuard().poll();
         return writer.clockGuard().isPaused();

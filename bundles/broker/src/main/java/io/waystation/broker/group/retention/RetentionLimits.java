@@ -7,20 +7,26 @@ import io.waystation.spi.store.MessageFinder;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Translates the retention rules into log positions, for one moment. Each method returns the
- * position before which a rule would delete, or {@link #NO_TRIM}.
+ * Translates the retention rules into log positions, for a given time and disk usage. Each method
+ * returns the position before which a rule would delete messages, or {@link #NO_TRIM}.
  */
 record RetentionLimits(
         GroupSetup.Retention rules, MessageFinder finder, DiskUsage disk, long wallMs) {
     static final long NO_TRIM = -1;
 
-    /** The alarm precedes the disk limit by this many percentage points. */
+    /** The disk alarm is raised this many percentage points below the disk limit. */
     private static final int DISK_WARNING_POINTS = 5;
 
-    /** The alarm must also precede the refusal of sends. */
+    /**
+     * Upper limit for the disk alarm threshold, so that the alarm is raised before sends are
+     * refused.
+     */
     private static final int DISK_WARNING_PERCENT_MAX = 90;
 
-    /** The alarm is raised within the last tenth of the age and size limits. */
+    /**
+     * Sets the margin of the expiry alarm: it is raised once messages are within one tenth of the
+     * age or size limit.
+     */
     private static final int WARNING_DIVISOR = 10;
 
     /** Granularity of the age cutoff, which limits trims by age to one per minute. */

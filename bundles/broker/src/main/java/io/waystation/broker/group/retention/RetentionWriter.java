@@ -52,7 +52,10 @@ public final class RetentionWriter implements GroupFeature {
      */
     private static final long CHECKPOINT_MS = TimeUnit.MINUTES.toMillis(10);
 
-    /** Bytes of scheduled and half messages that one trim copies; more need further trims. */
+    /**
+     * Maximum number of bytes of scheduled and half messages that one trim copies to the state
+     * table. Larger amounts are spread over several trims.
+     */
     private static final long COPY_BYTES_MAX = 4 << 20;
 
     private static final int TICKS_PER_CHECK = 10;
@@ -158,7 +161,8 @@ public final class RetentionWriter implements GroupFeature {
         isUrgent = false;
         report.reportIfDue();
         warn(limits);
-        // The applied state does not show an uncommitted trim, which would be counted twice.
+        // Skip this while an earlier write is uncommitted. The applied state does not reflect an
+        // uncommitted trim, so its deleted messages would be counted twice.
         if (writesInFlight == 0) {
             checkpointIfDue(limits.rules());
             enforce(limits);
@@ -226,7 +230,8 @@ public final class RetentionWriter implements GroupFeature {
     private RetentionLimits limits() {
         GroupSetup.Retention current = rules.get();
         DiskUsage own = parts.disk.poll();
-        // A slave's disk never causes unread messages to be deleted automatically.
+        // Consider the slaves' disks only if the disk limit deletes nothing but consumed messages.
+        // A full slave disk must never cause unread messages to be deleted automatically.
         DiskUsage disk = current.deletesUnreadForSpace() ? own : own.fuller(slaveDisk);
         return new RetentionLimits(current, store.finder(), disk, clockGuard.poll());
     }
@@ -270,7 +275,8 @@ public final class RetentionWriter implements GroupFeature {
 
     private long byDisk(RetentionLimits limits) {
         boolean keepsUnread = !limits.rules().deletesUnreadForSpace();
-        // Deleting more consumed data than necessary is better than refusing sends.
+        // Skip the pause between trims if the disk is full and only consumed messages are deleted.
+        // Deleting more of them than necessary is better than refusing sends.
         boolean isDue = nowNs() - nextDiskTrimNs >= 0 || (keepsUnread && parts.disk.isFull());
         long target = isDue ? limits.byDisk() : NO_TRIM;
         if (target <= store.status().trimmedPosition()) {
@@ -333,7 +339,8 @@ public final class RetentionWriter implements GroupFeature {
         boolean isDue =
                 now.gapMs() != saved.gapMs()
                         || Math.abs(now.wallMs() - saved.wallMs()) >= CHECKPOINT_MS;
-        // A checkpoint that is not renewed would look like downtime at the next start.
+        // Keep renewing an existing checkpoint even without an age limit. An outdated checkpoint
+        // would be mistaken for downtime at the next start.
         if (isDue && (current.ageMsMax() > 0 || RetentionCheckpoint.read(store.state()) != null)) {
             write(now);
         }

@@ -38,8 +38,9 @@ public final class TrimHolds {
     }
 
     /**
-     * Sets the topics that a feature consumes without consumer offsets and protects with a hold.
-     * Retention does not treat them as unread. The predicate is called on the group's executor.
+     * Sets the predicate that selects tracked topics. A feature consumes such a topic without
+     * consumer offsets and protects its messages with a hold, so retention does not count them as
+     * unread. The predicate is called on the group's executor.
      */
     public void setTrackedTopics(Predicate<String> topics) {
         trackedTopics = topics;

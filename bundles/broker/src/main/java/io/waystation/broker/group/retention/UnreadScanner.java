@@ -128,7 +128,7 @@ final class UnreadScanner {
         Map<Integer, Set<String>> readers = state.consumerGroupsByTopic();
         List<LaggingQueue> lagging = new ArrayList<>();
         for (TopicSettings topic : state.topics()) {
-            // Trace records are queried by key, never consumed.
+            // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
             Set<String> fallback = needsNoGroup ? Set.of() : Set.of(NO_GROUP);

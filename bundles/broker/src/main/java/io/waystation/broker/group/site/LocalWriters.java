@@ -5,8 +5,8 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.replication.Replica;
 
 /**
- * The components of a group that create local records, as opposed to mirrored ones. Called on the
- * group's executor.
+ * The components of a group that write new records at this site, as opposed to records mirrored
+ * from the other disaster-recovery site. Called on the group's executor.
  */
 public interface LocalWriters {
     /** Starts writing. The entire log is applied at this point. */

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The only path to the replica during one mastership. Local writers use it as their {@link
- * Replica}; mirrored and {@code SITE} records are {@linkplain #submit submitted}. Confined to the
- * group's executor.
+ * Wraps the replica for the duration of one mastership; all writes go through it. Local writers use
+ * it as their {@link Replica}. Records mirrored from the other site and {@code SITE} records are
+ * passed to {@link #submit}. Confined to the group's executor.
  */
 final class MasterLog implements MasterReplica {
     /**
@@ -114,8 +114,8 @@ final class MasterLog implements MasterReplica {
     }
 
     /**
-     * Returns whether new records carry a lineage, which requires feature level 3 at both sites. An
-     * existing lineage proves that both sites were finalized.
+     * Returns whether new records carry a lineage epoch id, which requires feature level 3 at both
+     * sites. If the log already has a lineage, both sites are known to have reached that level.
      */
     private boolean hasLineage() {
         return !state.lineage().epochs().isEmpty()
@@ -155,7 +155,7 @@ final class MasterLog implements MasterReplica {
         schedule();
     }
 
-    /** Completes the submissions that are applied by now. */
+    /** Completes the results of {@link #submit} whose records have all been applied. */
     void applied() {
         LogPoint point = state.point();
         while (!uncommittedEnds.isEmpty() && uncommittedEnds.getFirst() <= point.position()) {

@@ -2,11 +2,20 @@ package io.waystation.broker.group.site;
 
 import io.waystation.spi.replication.Replica;
 
-/** A replica as the local writers of one mastership use it. Confined to the group's executor. */
+/**
+ * The view of the replica that local writers use while this node is master. Confined to the group's
+ * executor.
+ */
 public interface MasterReplica extends Replica {
-    /** Returns how long the next batch should wait for the mirror site; usually 0. */
+    /**
+     * Returns how long to delay the next batch so that a lagging mirror site can catch up; usually
+     * 0.
+     */
     long delayNs();
 
-    /** Returns the epoch id for the next record, or 0 while the log must not have a lineage. */
+    /**
+     * Returns the lineage epoch id for the next record, or 0 if lineage tracking is not enabled at
+     * all sites yet.
+     */
     long epochId();
 }

@@ -16,11 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Validates a link's commands and runs them on the group's executor. Thread-safe. */
+/**
+ * Validates the commands of a disaster-recovery link and runs them on the group's executor.
+ * Thread-safe.
+ */
 final class SiteCommands implements SiteAuthority {
     /**
-     * Minimum number of positions that a failover skips. It exceeds what the lost site can write
-     * while it is isolated.
+     * Minimum number of log positions that a site failover skips. The former primary site cannot
+     * write this much while it is isolated, so the two sites never use the same position.
      */
     static final long FAILOVER_GAP = 1L << 44;
 
@@ -113,9 +116,11 @@ final class SiteCommands implements SiteAuthority {
         Check.input(
                 promotion.nextEpoch() > last.number(), "The new epoch must have a higher number");
         long end = state.point().position();
-        // A stale log carries the other site's epoch, which starts beyond its own end.
+        // Find the highest position known to be in use. A stale log stores the other site's epoch,
+        // whose start position lies beyond the end of this log.
         long used = Math.max(end, Math.max(last.position(), promotion.knownPosition()));
-        // Each epoch that this log has missed may have started with a gap.
+        // Skip one failover gap for the new epoch, and one for each epoch that this log has missed,
+        // because each of those may have started with a gap too.
         long gaps =
                 used == 0 && promotion.nextEpoch() == 1 ? 0 : promotion.nextEpoch() - last.number();
         Check.input(gaps < (Long.MAX_VALUE - used) / FAILOVER_GAP, "The log has no positions left");
@@ -169,8 +174,8 @@ final class SiteCommands implements SiteAuthority {
     }
 
     /**
-     * Checks that the first mirrored record names the other site as primary. This makes the fence
-     * durable even if the settings change later.
+     * Checks that the first mirrored record names the other site as primary. Once that record is in
+     * the log, this site stays fenced even if its settings change.
      */
     private void requireForeignEpoch(BatchRecord first) {
         SiteEntry entry = SiteEntry.in(first);

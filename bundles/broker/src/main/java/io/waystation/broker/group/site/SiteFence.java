@@ -68,7 +68,7 @@ public final class SiteFence {
     }
 
     /**
-     * Returns whether the group belongs to this site, though it may be unable to write just now.
+     * Returns whether this site is the group's primary, even if it is temporarily unable to write.
      */
     public boolean isOwner() {
         SiteRole role = role();
@@ -109,16 +109,20 @@ public final class SiteFence {
     }
 
     /**
-     * Returns the position limits for the local strategy. A mirror must not write the offset gap of
-     * an unclean election: it fetches the lost records again, and writes the gap if it becomes the
-     * primary.
+     * Adjusts the controller's log position limits to this site's role. On a mirror, the lower
+     * limit is removed, so that an unclean election leaves no offset gap. The mirror fetches the
+     * lost records from the primary again, and writes the gap only if it becomes the primary
+     * itself.
      */
     public Reach localize(Reach decided) {
         positionFloor = decided.start();
         return isOwner() ? decided : new Reach(0, decided.limit());
     }
 
-    /** Returns the position below which the controller expects no local write. */
+    /**
+     * Returns the lowest log position at which the controller allows this site to write new
+     * records.
+     */
     long positionFloor() {
         return positionFloor;
     }
@@ -184,7 +188,10 @@ public final class SiteFence {
         peerFeatureLevel = level;
     }
 
-    /** Returns whether the other site, if there is one, has been seen at a feature level. */
+    /**
+     * Returns whether the other site has reported at least the given feature level. Returns true if
+     * there is no other site.
+     */
     public boolean peerSupports(FeatureLevel level) {
         return !setup.hasPeer() || peerFeatureLevel >= level.number();
     }
@@ -198,9 +205,10 @@ public final class SiteFence {
     }
 
     /**
-     * Returns whether the startup wait for the other site is over. With a witness, it never times
-     * out for an unlinked log: such a log needs no lease, but may be an empty disk or an old backup
-     * that replaced a linked log whose mirror has since been promoted.
+     * Returns whether the startup wait for the other site has timed out. It never times out if a
+     * disaster-recovery witness is configured and the log is not linked to the other site. Such a
+     * log needs no lease, so only this wait stops it from being written. It may be an empty disk or
+     * an old backup that replaced a linked log, and the mirror may have been promoted since.
      */
     private boolean hasWaitedEnough() {
         return clock.monotonicNs() - waitUntilNs >= 0

@@ -43,7 +43,9 @@ public final class SiteGate {
 
     private record Pause(int epoch, long untilNs, CompletableFuture<LogPoint> drained) {}
 
-    /** Creates a gate that is open unless the log names a primary site. */
+    /**
+     * Creates a gate. Until it is configured, it allows writes unless the log names a primary site.
+     */
     public SiteGate(
             SiteState state,
             NodeEnvironment environment,
@@ -79,7 +81,8 @@ public final class SiteGate {
     }
 
     /**
-     * Returns whether this node is master but refuses commands because of its site. Thread-safe.
+     * Returns whether this node is master but refuses commands, because its site may not write or
+     * writes are paused. Thread-safe.
      */
     public boolean isStandby() {
         return log != null && (!isWriting || pause != null);
@@ -183,7 +186,10 @@ public final class SiteGate {
         }
     }
 
-    /** Returns the log of a master whose writers are stopped. */
+    /**
+     * Returns the master's log for exclusive use, which requires that the local writers are
+     * stopped.
+     */
     MasterLog exclusiveLog() {
         MasterLog current = log;
         if (current == null) {

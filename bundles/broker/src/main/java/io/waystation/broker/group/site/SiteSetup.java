@@ -39,7 +39,10 @@ public record SiteSetup(
         return groups.isEmpty() || groups.contains(group.value());
     }
 
-    /** Returns the settings of one group. A group outside the link belongs to this site. */
+    /**
+     * Returns the settings that apply to one group. For a group that is not linked to the other
+     * site, this site is always the primary.
+     */
     public SiteSetup of(GroupName group) {
         return links(group) ? this : new SiteSetup(site, site, false, 0, false);
     }

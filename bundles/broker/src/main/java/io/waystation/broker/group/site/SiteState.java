@@ -17,9 +17,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The site epoch and the end of the applied log: a function of the committed records. Nothing is
- * stored for a log that has never been linked. Changed on the group's executor; readable on any
- * thread.
+ * Tracks the site epoch and the end of the applied log. Both are derived only from committed
+ * records. Nothing is stored for a log that has never been linked to another site. Changed on the
+ * group's executor; readable on any thread.
  */
 public final class SiteState {
     /** State key of the body of the last {@code SITE} entry. */
@@ -70,7 +70,10 @@ public final class SiteState {
         return point;
     }
 
-    /** Returns a future that completes once a linked log no longer ends at a position. */
+    /**
+     * Returns a future that completes once the end of the applied log differs from the given
+     * position. Use it only for a log that is linked to another site.
+     */
     public Future<LogPoint> whenMovedFrom(long position) {
         CompletableFuture<LogPoint> created = new CompletableFuture<>();
         CompletableFuture<LogPoint> existing = nextRecord.compareAndExchange(null, created);

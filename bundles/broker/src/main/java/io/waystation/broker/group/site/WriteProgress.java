@@ -3,8 +3,9 @@ package io.waystation.broker.group.site;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a master that has been unable to write for a while. The group's executor reports about
- * once a second, so a blocked executor is detected too. Any thread may read the result.
+ * Detects a master that has been unable to write for {@link #TIMEOUT_S} seconds. The group's
+ * executor calls {@link #report} about once a second. Missing calls also count as a stall, so a
+ * blocked executor is detected too. Any thread may read the result.
  */
 final class WriteProgress {
     /** Timeout in seconds, chosen to exceed the time needed to replace a failed follower. */

@@ -65,8 +65,8 @@ public final class Applier {
         state.apply(record, changes);
         site.apply(record, changes);
         if (state.trimPosition() >= 0) {
-            // The trim becomes durable together with the record, so it must be issued first: a
-            // crash must not persist one without the other.
+            // Request the trim before applying the record, so that the store persists both
+            // atomically. A crash must not persist one without the other.
             store.trim(state.trimPosition());
         }
         store.apply(index, record, changes);

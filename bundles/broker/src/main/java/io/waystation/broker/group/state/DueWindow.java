@@ -49,7 +49,10 @@ public final class DueWindow {
         }
     }
 
-    /** Removes an entry that has ended, or that must be skipped until the next {@link #restart}. */
+    /**
+     * Removes an entry that is no longer pending at this due time, or that must be skipped until
+     * the next {@link #restart}.
+     */
     public void remove(DueEntry due) {
         loaded.remove(due);
     }
@@ -60,7 +63,10 @@ public final class DueWindow {
         firstUnloaded = START;
     }
 
-    /** Returns whether a new earliest entry was added since the last call, and clears that flag. */
+    /**
+     * Returns whether an entry that is due before all others was added since the last call, and
+     * resets that flag.
+     */
     public boolean takeHasNewEarliest() {
         boolean isNew = hasNewEarliest;
         hasNewEarliest = false;

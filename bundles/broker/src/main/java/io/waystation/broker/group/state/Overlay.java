@@ -36,8 +36,8 @@ public final class Overlay {
     private final UnappliedMap<DeliveryKey, PopDelivery> deliveries = new UnappliedMap<>();
 
     /**
-     * The new due time of each pending message, by its log position. A null value marks a message
-     * that has ended.
+     * The new due time of each pending message, by its log position. A null value means that the
+     * message is no longer pending.
      */
     private final UnappliedMap<Long, DueEntry> pending = new UnappliedMap<>();
 
@@ -71,7 +71,10 @@ public final class Overlay {
         return offsets.contains(key) ? offsets.get(key) : state.offset(key.group(), key.queue());
     }
 
-    /** Returns the consumer groups that may have an offset in a queue of the topic. */
+    /**
+     * Returns the consumer groups that have an offset in a queue of the topic. The result may
+     * include other groups that have unapplied changes.
+     */
     public Set<String> consumerGroups(TopicSettings topic) {
         Set<String> found =
                 new TreeSet<>(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
@@ -92,7 +95,9 @@ public final class Overlay {
                 .toList();
     }
 
-    /** Returns the offset of the first readable message of a queue, as applied. */
+    /**
+     * Returns the offset of the first readable message of a queue, according to the applied state.
+     */
     public long minOffset(long queue) {
         return store.queue(queue).minOffset();
     }
@@ -162,7 +167,10 @@ public final class Overlay {
         return pending.contains(position);
     }
 
-    /** Returns whether an unapplied entry has ended the pending message at a position. */
+    /**
+     * Returns whether the message at a position is no longer pending because of an entry that is
+     * not applied yet.
+     */
     public boolean isEnded(long position) {
         return pending.contains(position) && pending.get(position) == null;
     }
@@ -216,7 +224,7 @@ public final class Overlay {
     /**
      * Records a change to a pending message.
      *
-     * @param due the new due time, or null if the message has ended
+     * @param due the new due time, or null if the message is no longer pending
      */
     public void putPending(long pendingPosition, @Nullable DueEntry due, long position) {
         pending.put(pendingPosition, due, position);

@@ -32,8 +32,8 @@ public final class PendingState {
     private final DueWindow halves;
 
     /**
-     * Positions of the messages ended by the record being applied. The state table still contains
-     * them.
+     * Positions of the messages that stop being pending with the record that is being applied. The
+     * state table still contains them.
      */
     private final Set<Long> endedInRecord = new HashSet<>();
 

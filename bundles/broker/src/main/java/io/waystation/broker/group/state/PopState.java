@@ -134,8 +134,8 @@ public final class PopState {
     }
 
     /**
-     * Removes the request modes of a deleted consumer group. Its deliveries are kept as long as its
-     * offsets.
+     * Removes the request modes of a deleted consumer group. Its open deliveries are kept until its
+     * offsets are deleted.
      */
     void groupDeleted(String group, StateChanges changes) {
         modes.values()

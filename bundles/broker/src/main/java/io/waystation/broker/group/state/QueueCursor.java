@@ -43,7 +43,9 @@ public final class QueueCursor {
         return next++;
     }
 
-    /** Releases the offsets assigned to the most recent batch. */
+    /**
+     * Rolls back the offsets assigned to the most recent batch, so that they are assigned again.
+     */
     void undo() {
         next = nextBeforeBatch;
         batch = NO_BATCH;

@@ -48,7 +48,8 @@ final class TimerTest {
     @Test
     void setsAsideAMessageThatCannotBeProcessedAndDeliversTheOthers() {
         sendIn(500, "before");
-        // A host of this length makes the stored message undecodable.
+        // Nine bytes is not a valid length for a host address, so the stored message cannot be
+        // decoded.
         MessageDraft broken = GroupFixture.draft("broken", "").born(1, ByteBuffer.allocate(9));
         group.send("T", 1, List.of(broken.deliverAt(group.environment.clock().wallMs() + 500)));
         sendIn(500, "after");
