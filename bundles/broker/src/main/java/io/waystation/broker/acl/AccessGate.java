@@ -14,8 +14,9 @@ import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
 /**
- * Rejects unauthorized client requests while access control is enabled. While it is disabled, only
- * records whether each client that sends a heartbeat would be rejected. Runs on I/O threads.
+ * Rejects unauthorized client requests while access control is enabled. While it is disabled, all
+ * requests pass, but the gate still records for each heartbeat whether the client would be
+ * rejected. Runs on I/O threads.
  */
 public final class AccessGate implements RequestHandler {
     private final ClientAccess access;

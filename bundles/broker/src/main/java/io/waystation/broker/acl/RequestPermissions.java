@@ -30,8 +30,8 @@ final class RequestPermissions {
      */
     static String missingPermission(ClientRights user, RemotingCommand request) {
         if (JmsOperation.of(request.code()) != null) {
-            // The JMS service checks permissions: they depend on its state, such as a
-            // subscription's topic.
+            // Allow JMS requests here, because the JMS service checks their permissions itself. The
+            // required permission depends on its state, such as a subscription's topic.
             return ALLOWED;
         }
         return switch (request.code()) {

@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The address that a master publishes: the group's floating address if it has one that works, and
- * otherwise the node's own. The address only attracts clients; terms and leases fence a stale
- * holder like any deposed master. Runs on the group's executor, except for {@link #close}.
+ * Determines the address that a master publishes: the group's floating IP address if it has one
+ * that works, and otherwise the node's own address. The floating address only directs clients to a
+ * node and grants no right to write. A former master that still holds it is fenced by terms and
+ * leases. Runs on the group's executor, except for {@link #close}.
  */
 public final class FloatingEndpoint implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);

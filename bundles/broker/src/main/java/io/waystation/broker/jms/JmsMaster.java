@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The JMS state of a master, from loading until a write fails or mastership ends. Confined to the
- * group's executor.
+ * The in-memory JMS state of a master. An instance is used from the time the state is loaded until
+ * a write fails or mastership ends. Confined to the group's executor.
  */
 final class JmsMaster {
     private static final int FORMAT_VERSION = 1;
@@ -88,16 +88,17 @@ final class JmsMaster {
     }
 
     /**
-     * Returns whether the next turn (batch of requests) must wait for a commit. The commit runs the
-     * wake-up callback.
+     * Returns whether so many row changes are uncommitted that the next batch of requests must
+     * wait. Once they commit, {@link #wakeUp} is called to resume processing.
      */
     boolean isCongested() {
         return rows.isCongested();
     }
 
     /**
-     * Returns whether further requests must wait for a commit. The commit runs the wake-up
-     * callback.
+     * Returns whether further requests must wait, because too many row changes or responses with
+     * message data are waiting for a commit. After the commit, {@link #wakeUp} is called to resume
+     * processing.
      */
     boolean isSaturated() {
         return waitingReads >= WAITING_READS_MAX || rows.isCongested();

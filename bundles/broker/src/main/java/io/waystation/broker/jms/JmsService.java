@@ -28,11 +28,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Runs JMS on one group. Requests that arrive together are executed in one <em>turn</em> on the
- * group's executor and share a log entry. A group that never receives a request stores nothing.
+ * Runs JMS on one broker group. Requests that arrive together are executed as one batch, called a
+ * <em>turn</em>, on the group's executor, and share a log entry. A group that never receives a
+ * request stores nothing.
  *
- * <p>There is one recovery path: whenever a write fails, the in-memory state is dropped and
- * reloaded, and clients reconnect exactly as after a failover.
+ * <p>All write failures are handled in the same way: the in-memory state is dropped and reloaded,
+ * and clients reconnect exactly as after a failover.
  */
 public final class JmsService {
     private static final Logger LOG = LoggerFactory.getLogger(JmsService.class);
@@ -146,8 +147,9 @@ public final class JmsService {
     }
 
     /**
-     * Fails the queued requests when the engine refuses to run a turn. May run on any thread. No
-     * turn can start meanwhile, so a client's requests are never executed with a gap.
+     * Fails the queued requests when the engine refuses to run the next batch. May run on any
+     * thread. No other batch can start during this call, so a client's later request cannot run in
+     * place of an earlier one that is being failed.
      */
     private void turnRefused(Refusal refusal) {
         isTurnRequested = false;
@@ -188,7 +190,8 @@ public final class JmsService {
     }
 
     /**
-     * Loads the state once the log entries of an earlier attempt have committed or been discarded.
+     * Requests loading of the JMS state if it is needed. Loading starts only after all earlier JMS
+     * log entries have been committed or discarded.
      */
     private void awaitLoad() {
         boolean isNeeded = hasState || !inbox.isEmpty();

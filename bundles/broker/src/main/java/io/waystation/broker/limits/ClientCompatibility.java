@@ -34,8 +34,9 @@ public final class ClientCompatibility {
     }
 
     /**
-     * Returns whether a request has the header of Waystation's own client. RocketMQ's client has
-     * the same one only in version 5.3.3 with the optional binary header.
+     * Returns whether a request appears to come from Waystation's own client, judging by its
+     * serialization and protocol version. RocketMQ's client sends the same combination only in
+     * version 5.3.3 with the optional binary header enabled.
      */
     public static boolean isOwnClient(RemotingCommand request) {
         return request.serialization() == Serialization.BINARY
@@ -54,8 +55,9 @@ public final class ClientCompatibility {
     public static void fail(
             RemotingChannel channel, RemotingCommand request, int code, String remark) {
         if (request.code() == RequestCode.QUERY_CONSUMER_OFFSET && isBefore5(request)) {
-            // These clients read any error code as "no offset" and skip their backlog. The Java
-            // client treats a response without an offset as a failed query.
+            // Clients before 5.0 interpret any error code as "no offset" and skip their backlog. So
+            // send the Java client a success response without an offset, which it treats as a
+            // failed query, and disconnect other clients.
             if (request.language() == Language.JAVA) {
                 channel.respond(request.response(ResponseCode.SUCCESS, remark));
             } else {
@@ -63,7 +65,8 @@ public final class ClientCompatibility {
             }
         } else if (request.code() == RequestCode.CONSUMER_SEND_MSG_BACK
                 && request.language() == GO) {
-            // The Go client reads any response as success and forgets the message.
+            // Close the connection instead of responding, because the Go client treats any response
+            // as success and drops the message.
             channel.close();
         } else {
             channel.respond(request.response(code, remark));
@@ -71,10 +74,11 @@ public final class ClientCompatibility {
     }
 
     /**
-     * Returns a stored message in a form that the client can decode, normally the same buffer.
-     * Earlier releases stored retries and dead letters with oversized properties. Clients before
-     * 5.0 cannot decode a long topic, which only retries and dead letters have; they get the
-     * original topic.
+     * Returns a stored message in a form that the client can decode. This is normally the same
+     * buffer, but two cases need a modified copy. Oversized properties, which earlier releases
+     * stored in retries and dead letters, are reduced to the size limit. A long topic name, which
+     * only retries and dead letters have, is replaced with the original topic for clients before
+     * 5.0.
      */
     public static ByteBuffer decodable(ByteBuffer message, RemotingCommand request) {
         boolean needsShortTopic = isBefore5(request) && StoredMessage.hasLongTopic(message);

@@ -18,8 +18,8 @@ public final class PropertyLimit {
     public static final int BYTES_MAX = Short.MAX_VALUE;
 
     /**
-     * The broker's properties that may be dropped, least important first. Only messages written by
-     * earlier releases can lack room for the last one.
+     * The properties added by the broker that may be dropped to meet the size limit, least
+     * important first. The last one is dropped only from messages that earlier releases wrote.
      */
     private static final List<String> OPTIONAL =
             List.of(
@@ -36,8 +36,9 @@ public final class PropertyLimit {
     private PropertyLimit() {}
 
     /**
-     * Checks that the properties of a new message leave room for the cluster name, and for the
-     * original topic that replaces it in a retry.
+     * Checks that the properties of a new message leave room for those that the broker adds. The
+     * broker adds the cluster name when it stores the message. On a retry it adds the original
+     * topic, and may drop the cluster name to make room.
      *
      * @throws MessageFormatException if the properties are too large
      */

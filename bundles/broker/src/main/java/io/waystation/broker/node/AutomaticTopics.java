@@ -38,7 +38,10 @@ final class AutomaticTopics {
      */
     private final Set<String> deleted = new HashSet<>();
 
-    /** The last snapshot of the auto-created topics in which none was missing from this group. */
+    /**
+     * The cluster's auto-created topics at the last poll that found all of them in this group.
+     * Polls do nothing until that map changes.
+     */
     private Map<String, TopicRoute> lastSynced = Map.of();
 
     AutomaticTopics(BrokerContext context, TopicCommands topicCommands, SerialExecutor executor) {

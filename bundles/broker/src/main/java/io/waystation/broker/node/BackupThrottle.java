@@ -7,8 +7,9 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Pauses a backup between its steps while the group is written, so that it uses the disk for only a
- * share of the time. An idle group is copied at full speed. Confined to the backup's thread.
+ * Throttles a backup while its group is receiving writes. It pauses between the backup's steps, so
+ * that the backup uses the disk for only a given share of the time. An idle group is copied at full
+ * speed. Confined to the backup's thread.
  */
 final class BackupThrottle implements BackupProgress {
     /** The longest pause, which is short so that it does not delay the node's shutdown. */

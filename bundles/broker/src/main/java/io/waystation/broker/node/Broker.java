@@ -82,7 +82,7 @@ public final class Broker implements AutoCloseable {
     private final AutomaticTopics automaticTopics;
     private final GroupStrategies strategies;
 
-    /** Null when the group has one replica. */
+    /** The resources for replication, or null if the group has only one replica. */
     private final @Nullable ReplicaResources home;
 
     private final MastershipHandOver handOver;
@@ -264,7 +264,7 @@ public final class Broker implements AutoCloseable {
         return engine.replica().status();
     }
 
-    /** Returns access to backups and scrubbing. */
+    /** Returns the backup and scrub operations of this replica. */
     public ReplicaMaintenance maintenance() {
         return new ReplicaMaintenance(options, engine.site(), engine.replica(), store, clock, home);
     }

@@ -24,8 +24,9 @@ import java.net.UnknownHostException;
 record BrokerPort(
         RemotingServer server, VipPort vip, String advertisedHost, GroupTopology topology) {
     /**
-     * The write buffer's high-water mark. It exceeds what flow control lets pull responses queue,
-     * so that heartbeats and sends are still read.
+     * The high-water mark of a connection's write buffer. It is higher than the flow control limit
+     * for queued pull responses, so that those responses do not stop the broker from reading
+     * heartbeats and sends.
      */
     private static final int WRITE_HIGH_BYTES = 16 << 20;
 

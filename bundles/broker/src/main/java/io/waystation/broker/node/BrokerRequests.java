@@ -128,7 +128,7 @@ final class BrokerRequests implements RequestHandler {
      * VIP port of one group can be the main port of another.
      */
     private boolean namesAnotherGroup(RemotingCommand request) {
-        // The short send header calls the field "n".
+        // The broker name is in the field "n" of the compact send header, and in "bname" otherwise.
         String named = request.optionalText(request.has("n") ? "n" : "bname", "");
         return !named.isEmpty() && !named.equals(group);
     }
@@ -194,7 +194,8 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.GET_BROKER_CONFIG -> runtime.config(channel, request);
             case RequestCode.UPDATE_BROKER_CONFIG -> runtime.refuseConfig(channel, request);
             case RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, RequestCode.CLEAN_UNUSED_TOPIC ->
-                    // The store leaves no expired queues or unused topics to clean up.
+                    // Respond with success and do nothing, because the store never leaves expired
+                    // queues or unused topics behind.
                     channel.respond(request.response(ResponseCode.SUCCESS));
             case WaystationRequestCode.CONTROL_RETENTION -> retention.handle(channel, request);
             case RequestCode.DELETE_EXPIRED_COMMITLOG -> runtime.trim(channel, request);

@@ -54,7 +54,7 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
         };
     }
 
-    /** Responds once everything that was admitted before is committed. */
+    /** Responds with the drain status once all previously accepted writes are committed. */
     private void reportStatus(RemotingChannel channel, RemotingCommand request) {
         boolean wasDraining = isDraining();
 

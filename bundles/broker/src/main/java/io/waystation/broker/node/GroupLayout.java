@@ -51,7 +51,7 @@ final class GroupLayout {
         }
     }
 
-    /** Returns all groups that exist, those of the settings first. */
+    /** Returns all broker groups. Those listed in this node's settings come first. */
     List<GroupName> groups() {
         Topology current = topology.current();
         return Stream.concat(configured.keySet().stream(), current.groups().keySet().stream())
@@ -86,7 +86,7 @@ final class GroupLayout {
         return assigned(group).isPresent();
     }
 
-    /** Returns the listening port of a group that exists; 0 chooses a free one. */
+    /** Returns the listening port of an existing group, or 0 if any free port may be used. */
     int port(GroupName group) {
         int port = topology.self().brokerPort(portOffset(group));
         Check.input(
@@ -139,8 +139,9 @@ final class GroupLayout {
 
         @Override
         public List<GroupName> clusterGroups() {
-            // At feature level 1, the first group only reports to JMS clients that the upgrade is
-            // not finalized.
+            // Without a controller or below feature level 2, no JMS home group is recorded, so keep
+            // the default order. Below level 2 the choice does not matter, because every JMS
+            // request is rejected until the upgrade is finalized.
             if (!hasController() || !features.isEnabled(FeatureLevel.V2)) {
                 return groups();
             }
@@ -172,7 +173,8 @@ final class GroupLayout {
 
         @Override
         public boolean servesVipChannel() {
-            // Until the upgrade is finalized, the ports of other nodes on this host are unknown.
+            // Keep the VIP port closed until the upgrade is finalized, because the ports of other
+            // nodes on this host are unknown until then.
             if (!features.isEnabled(FeatureLevel.V2)) {
                 return false;
             }

@@ -116,8 +116,9 @@ final class GroupStrategies {
             return;
         }
         if (strategy.isSelfElected() && mayHaveGrown.getAsBoolean()) {
-            // Wait for the membership: the replica would otherwise elect itself, even if the
-            // controller has since added replicas.
+            // This node has lost its data, and the controller may have added replicas to the group
+            // in the meantime. Wait until the members are known, because this strategy would make
+            // the replica master immediately.
             executor.schedule(REJOIN_POLL_NS, () -> retry(strategy));
         } else {
             replication.attach(strategy, ports.apply(strategy.name()));

@@ -102,7 +102,8 @@ public final class HostedGroup implements AutoCloseable {
                 executor.execute(() -> recovery.begin(options, String.valueOf(e.getMessage())));
             }
         }
-        // The node's other groups and its voter must not wait for this replica.
+        // Report readiness although the broker is not open, so that the node's other groups and its
+        // controller voter do not wait for this replica.
         whenReady.accept(
                 options.group() + "@" + options.advertisedHost() + ":" + options.bind().getPort());
     }
@@ -142,7 +143,10 @@ public final class HostedGroup implements AutoCloseable {
         return broker;
     }
 
-    /** Returns the open replica's engine without waiting for a change of strategy. */
+    /**
+     * Returns the engine of the open broker, if there is one. Takes no lock, so it does not block
+     * while a strategy is being attached or detached.
+     */
     Optional<GroupEngine> engine() {
         return Optional.ofNullable(broker).map(Broker::engine);
     }
@@ -337,7 +341,8 @@ public final class HostedGroup implements AutoCloseable {
         }
 
         /**
-         * A snapshot has no membership history, so the group restarts with its current replicas.
+         * Saves and applies the group's current members. This is needed when the store is replaced
+         * with a snapshot, which contains no membership history.
          */
         private void adoptCurrentMembers() {
             BrokerOptions current = options.withCurrentMembers();

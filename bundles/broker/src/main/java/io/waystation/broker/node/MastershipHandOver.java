@@ -29,7 +29,7 @@ final class MastershipHandOver {
     private final GroupSetup setup;
     private final NodeClock clock;
 
-    /** Null when the group has one replica. */
+    /** The resources for replication, or null if the group has only one replica. */
     private final @Nullable ReplicaResources home;
 
     /** The handover in progress, or null if there is none. */

@@ -45,8 +45,8 @@ final class NodeGroups implements AutoCloseable {
 
     /**
      * The number of consecutive placements that must exclude this node before its replica is
-     * removed. A deposed controller leader may keep running for a second without having seen that
-     * the replica was added.
+     * removed. A single one is not enough: a deposed controller leader may keep sending outdated
+     * placements for a second after the replica was added.
      */
     private static final int REMOVAL_NOTICES_MIN = 4;
 
@@ -55,7 +55,8 @@ final class NodeGroups implements AutoCloseable {
     private static final long TOPOLOGY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * The interval between the port changes of a group's replicas, which keeps the group writable.
+     * The delay by which a group's replicas stagger their moves to a new port. They move one at a
+     * time, so that the others can keep accepting writes.
      */
     private static final long PORT_MOVE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -107,7 +108,8 @@ final class NodeGroups implements AutoCloseable {
         this.executor = node.environment().executor("placement", TASKS_MAX);
         try {
             for (BrokerOptions options : settings.all(placements)) {
-                // A port that the controller assigned must not keep the whole node from starting.
+                // If the controller assigned the port, only record a failure to open the replica,
+                // so that the rest of the node still starts.
                 if (settings.layout().hasAssignedPort(options.group())) {
                     tryOpen(options);
                 } else {
@@ -319,7 +321,9 @@ final class NodeGroups implements AutoCloseable {
         checkReady();
     }
 
-    /** Moves aside the stores of replicas that were removed while they were not open. */
+    /**
+     * Quarantines the stores of replicas that were removed from this node while they were not open.
+     */
     private void retainAbandoned(GroupLayout layout) {
         for (GroupName group : layout.deletedGroups()) {
             if (!groups.containsKey(group) && abandoned.add(group)) {

@@ -31,7 +31,10 @@ public final class ReplicaMaintenance {
     private final GroupStore store;
     private final NodeClock clock;
 
-    /** Null if the group has one replica. */
+    /**
+     * The verifier that compares this replica with its peers, or null if the group has only one
+     * replica.
+     */
     private final @Nullable ReplicaVerifier verifier;
 
     ReplicaMaintenance(
@@ -50,8 +53,8 @@ public final class ReplicaMaintenance {
     }
 
     /**
-     * Writes a backup with everything that the group has committed or, if no master responds, with
-     * this replica's whole log. Blocks.
+     * Writes a backup of everything that the group has committed. If no master responds, the backup
+     * contains this replica's whole log instead. Blocks.
      *
      * @param base an earlier backup of this replica; null for a full backup
      */
@@ -102,7 +105,7 @@ public final class ReplicaMaintenance {
                 LockSupport::parkNanos);
     }
 
-    /** Returns this replica for the scrubber. */
+    /** Returns the group, store and directory that the scrubber needs to verify this replica. */
     public ScrubTarget scrubTarget() {
         return new ScrubTarget(options.group(), store, options.directory());
     }

@@ -147,7 +147,9 @@ final class ReplicaResources implements AutoCloseable {
 
             @Override
             public void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
-                // A mirror's records were acknowledged by the primary site, which may be lost.
+                // Mark the tail as unacknowledged only if this site owns the group. On a mirror,
+                // the records were acknowledged by the primary site, which may since have been
+                // lost.
                 keep(term, tail, site.fence().isOwner());
             }
 
@@ -171,8 +173,9 @@ final class ReplicaResources implements AutoCloseable {
     }
 
     /**
-     * Records a clean shutdown, unless that would hide an earlier crash from the controller. Such a
-     * crash may have lost the end of the log.
+     * Records a clean shutdown. Nothing is recorded if the previous run crashed and this replica
+     * has not reached the controller since. The controller must learn of that crash, because it may
+     * have lost the end of the log.
      */
     void stoppedCleanly() {
         if (directory.identity().stoppedCleanly() || replica.hasReachedController()) {

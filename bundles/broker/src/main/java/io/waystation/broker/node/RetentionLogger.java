@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Instant;
 
-/** Reports a group's trims in the broker's log. */
+/** Logs a message when retention trims a group's log. */
 record RetentionLogger(GroupName group) implements RetentionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 

@@ -102,7 +102,8 @@ public final class RoutePublisher {
      */
     void notMaster() {
         if (engine.site().isMaster()) {
-            // Only writes have stopped: the route stays until the next primary is known.
+            // This node is still the master within its site, and has only stopped accepting writes.
+            // Keep the route until the next primary site is known.
             return;
         }
         isMaster = false;

@@ -36,8 +36,8 @@ final class VipPort {
     }
 
     /**
-     * Opens the port once it is enabled. There is only one attempt: a later one could take the port
-     * from a program that is restarting.
+     * Opens the VIP port if it is enabled. Binding is attempted only once, because a retry could
+     * take the port from another program while that program restarts.
      */
     synchronized void open() {
         int port = options.bind().getPort() - DISTANCE;

@@ -25,7 +25,7 @@ public interface GroupTopology {
         return false;
     }
 
-    /** Returns the port that clients are given for the port on which the replica listens. */
+    /** Maps the replica's listening port to the port that is advertised to clients. */
     default int advertisedPort(int listeningPort) {
         return listeningPort;
     }

@@ -18,7 +18,8 @@ public final class Refusals {
         return switch (reason) {
             case BUSY -> ResponseCode.SYSTEM_BUSY;
             case NOT_MASTER, STOPPED, DISK_FULL -> ResponseCode.SERVICE_NOT_AVAILABLE;
-            // Producers retry after this code too, and do not interpret it as "not stored".
+            // The write may or may not have been stored. Producers retry after SYSTEM_ERROR without
+            // assuming that the message was not stored.
             case IN_DOUBT -> ResponseCode.SYSTEM_ERROR;
             case TOPIC_UNKNOWN -> ResponseCode.TOPIC_NOT_EXIST;
             case TOPIC_ILLEGAL -> ResponseCode.INVALID_PARAMETER;

@@ -222,7 +222,8 @@ final class IncomingStore {
     }
 
     private void dispose(GroupName group, Predicate<Path> isRedundant) throws IOException {
-        // Compare at most once, because LMDB aborts the process on some damaged pages.
+        // Compare the old store with the copy at most once, even across restarts. LMDB aborts the
+        // process on some damaged pages, which would otherwise cause a crash loop.
         boolean mayCompare = Files.exists(uncheckedMarker);
         beforeChange.run();
         DurableFiles.delete(uncheckedMarker);

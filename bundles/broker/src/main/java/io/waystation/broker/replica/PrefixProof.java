@@ -27,7 +27,8 @@ final class PrefixProof {
      */
     static boolean holds(GroupStore old, long lastIndex, GroupStore replacement) {
         LogFrame last = lastRecord(old.log(), lastIndex);
-        // Once retention has run, the state can hold messages that the log no longer has.
+        // Even a log without records needs a check up to its start position: after retention, the
+        // state table can still hold messages from the deleted part.
         long end = old.log().bounds().startPosition();
         if (last != null) {
             BatchRecord record = BatchRecord.of(last.payload());
@@ -51,9 +52,10 @@ final class PrefixProof {
     }
 
     /**
-     * Returns whether retention has deleted the replacement's records up to the old log's end. Used
-     * for logs without a lineage. Only an unclean election or a restore discards committed records,
-     * and both are visible in the term.
+     * Returns whether the old log's records were part of the replacement log and have since been
+     * deleted from it by retention. This is the fallback if the logs' {@link Lineage}s cannot be
+     * compared. It also compares the terms. Only an unclean election or a restore discards
+     * committed records, and these change the term's generation or promotion counter.
      */
     private static boolean expired(long endPosition, Term term, MessageLog replacement) {
         LogBounds bounds = replacement.bounds();

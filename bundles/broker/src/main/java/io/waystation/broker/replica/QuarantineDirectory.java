@@ -187,9 +187,10 @@ public final class QuarantineDirectory implements Quarantine {
     }
 
     /**
-     * Returns the first index of the longest tail in a directory that ends with a log's frames, or
-     * {@code Long.MAX_VALUE}. After a restore or a rollback, index and term can repeat with other
-     * content, so the last records are compared too.
+     * Finds the quarantined tails in a directory that end with the given last frame of a log.
+     * Returns the first index of the longest one, or {@code Long.MAX_VALUE} if there is none. The
+     * last records are compared too, because the same index and term can recur with different
+     * content after a restore or a rollback.
      */
     private static long firstKept(Path directory, LogFrame last, LogFrame lastRecord) {
         String end = "-" + last.index() + "-" + last.term();
@@ -202,7 +203,10 @@ public final class QuarantineDirectory implements Quarantine {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the last frame of a log that is not in one of the tails in a directory. */
+    /**
+     * Returns the index of a log's last frame that is not contained in any quarantined tail in the
+     * directory.
+     */
     static long lastIndexOutside(Path directory, MessageLog log) {
         long lastIndex = log.bounds().lastIndex();
         LogFrame last = log.read(lastIndex);

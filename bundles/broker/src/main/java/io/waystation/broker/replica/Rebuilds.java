@@ -82,7 +82,8 @@ public final class Rebuilds {
         } catch (WaystationException e) {
             LOG.error("Group {}: {}", setup.group(), e.getMessage());
         }
-        // Reopen even after a failure: the old store then requests another copy.
+        // Reopen the group even if the copy could not be accepted. The replica then starts on its
+        // old store and requests another copy.
         reopen.run();
     }
 }

@@ -14,8 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Commits the whole log of the replica that {@code cluster recover} continues from. The following
- * unclean election would otherwise quarantine its last records, which may be acknowledged.
+ * Commits the whole log of the replica that {@code cluster recover} uses as the surviving copy.
+ * Otherwise the unclean election after the recovery would quarantine the log's last records, which
+ * may have been acknowledged to producers.
  */
 public final class RecoveredStore {
     private RecoveredStore() {}

@@ -22,9 +22,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Exchanges disk usage between a group's replicas, so that the master's retention also relieves a
- * slave's disk. A report is int8 version, int64 total bytes, int64 usable bytes. Nodes of the first
- * release do not open the channel, and receive nothing. Thread-safe.
+ * Exchanges disk usage reports between a group's replicas, so that the master can also trim the log
+ * when a slave's disk fills up. A report consists of the version (int8), the total bytes (int64)
+ * and the usable bytes (int64). Nodes that run the first release do not open the channel and
+ * receive no reports. Thread-safe.
  */
 public final class ReplicaDisks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisks.class);
@@ -57,7 +58,8 @@ public final class ReplicaDisks implements AutoCloseable {
             return DiskUsage.of(
                     disk.getTotalSpace(), disk.getUnallocatedSpace(), disk.getUsableSpace());
         } catch (IOException e) {
-            // The store reports the error when it can no longer write.
+            // Ignore the failure here. The store reports a disk error itself once it can no longer
+            // write.
             return DiskUsage.UNLIMITED;
         }
     }

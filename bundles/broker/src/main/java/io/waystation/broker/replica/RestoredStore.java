@@ -87,8 +87,8 @@ public final class RestoredStore {
     }
 
     /**
-     * Holds retention until a restored cluster has its configuration, which may keep messages
-     * longer than the node's defaults.
+     * Suspends retention until a restored cluster has received its configuration. That
+     * configuration may keep messages longer than the node's defaults do.
      */
     public static void holdRetention(TrimHolds holds, Path directory) {
         Path pending = directory.resolve("../..").normalize().resolve(BackupSettings.PENDING);

@@ -24,13 +24,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The stores in a node's quarantine. Each is a directory {@code GROUP.CAUSE-NUMBER} beside the
- * stores in use, so retaining one is a single rename that needs no disk space. A join leaves {@code
- * GROUP.left}, and a reseed by an earlier release {@code GROUP.dr/replaced-ID}; both are listed
- * too.
+ * Manages the stores in a node's quarantine. Each is a directory {@code GROUP.CAUSE-NUMBER} next to
+ * the stores in use, so quarantining a store is a single rename that needs no disk space. Two other
+ * kinds of directory are listed too: {@code GROUP.left}, which is created when the node joins a
+ * cluster, and {@code GROUP.dr/replaced-ID}, which earlier releases created when they reseeded a
+ * mirror.
  *
- * <p>Thread-safe if the calls that retain stores of one group do not overlap. Methods block on the
- * disk and throw {@link WaystationException} if it fails.
+ * <p>Thread-safe, provided that the calls that retain stores of one group do not overlap. Methods
+ * block on the disk and throw {@link WaystationException} if it fails.
  */
 public final class RetainedStores {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedStores.class);
@@ -76,7 +77,8 @@ public final class RetainedStores {
         try {
             DurableFiles.replace(target.resolve(DETAIL), detail);
         } catch (IOException e) {
-            // The disk may be full. The name still gives the cause.
+            // Only log the failure, which a full disk can cause. The directory name still shows why
+            // the store was retained.
             LOG.warn("Cannot record why {} was retained: {}", target, e.toString());
         }
         LOG.warn(
@@ -160,8 +162,8 @@ public final class RetainedStores {
     }
 
     /**
-     * Deletes a retained store permanently. The tails that were quarantined in its directory are
-     * entries of their own, and stay. An interrupted call can be repeated.
+     * Deletes a retained store permanently. Quarantined tails in its directory are separate
+     * quarantine entries and are not deleted. An interrupted call can be repeated.
      */
     public void remove(RetainedStore store) {
         try {

@@ -214,7 +214,9 @@ final class StoreEntry implements QuarantineEntry {
                 return;
             }
             services.directories.pinTime(retained);
-            // If reading aborts the process, merely listing the quarantine must not do so again.
+            // Save a placeholder summary first. If reading the store crashes the process, a later
+            // listing of the quarantine uses the placeholder instead of reading the store and
+            // crashing again.
             StoreSummary.unknown("the node stopped while it read this store; an export tries again")
                     .save(directory);
             try {
@@ -235,7 +237,8 @@ final class StoreEntry implements QuarantineEntry {
     }
 
     private GroupStore open() {
-        // Opening anything else would create an empty store.
+        // Require the state directory, because opening a directory without it would create an empty
+        // store.
         if (isCancelled || !Files.isDirectory(retained.directory().resolve("state"))) {
             throw new WaystationException(
                     Category.ERROR, retained.directory() + " does not hold a complete store");

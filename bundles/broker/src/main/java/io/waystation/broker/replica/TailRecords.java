@@ -26,9 +26,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads the records of a quarantined tail and of its <em>context</em> by log position. The context
- * is a second file in the same format. It holds the earlier records with parts of JMS messages that
- * were committed in the tail, which retention would otherwise delete. Not thread-safe.
+ * Reads the records of a quarantined log tail by log position, including those of its
+ * <em>context</em>. A JMS message that was committed in the tail can have parts in earlier records,
+ * which retention may delete from the log. The context is a copy of those records, stored in a
+ * second file in the same format. Not thread-safe.
  */
 public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
     private final NavigableMap<Long, Location> index = new TreeMap<>();

@@ -65,7 +65,8 @@ final class HostedLogSource implements LogSource, TrimHold {
 
     @Override
     public void retain(LogPoint after) {
-        // The mirror's last record is needed to verify that it can resume.
+        // Also retain the last record that the mirror has received. It is needed to verify that the
+        // mirror's log matches this one before mirroring resumes.
         retainedPosition = Math.max(0, after.position() - 1);
     }
 

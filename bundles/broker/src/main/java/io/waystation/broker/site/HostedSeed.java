@@ -124,7 +124,8 @@ final class HostedSeed implements MirrorSeed {
                 marker.keepsOldData() || !access.withStore(HostedSeed::hasCompleteTail);
         ReplicaEra era = access.withStore(open -> ReplicaEra.of(open.store().log().meta()));
         era.keep(directory.savedMeta());
-        // Close first: other replicas install as soon as they see the marker.
+        // Close the broker before writing the RETIRED marker, because the other replicas install
+        // the snapshot as soon as they see that phase.
         host.closeBroker();
         Term term = Collections.max(List.of(logTerm, replica.role().status().term()));
 
@@ -178,8 +179,9 @@ final class HostedSeed implements MirrorSeed {
     }
 
     /**
-     * Returns whether the snapshot is proven to contain what the old store has not quarantined. The
-     * primary may have been restored since this log was marked as stale.
+     * Returns whether the snapshot is known to contain all records of the old store that were not
+     * quarantined. This must be checked, because the primary site may have been restored from a
+     * backup since this log was marked as stale.
      */
     private boolean hasCommonRecords(GroupStore snapshot) {
         if (Files.notExists(options.directory())) {

@@ -67,8 +67,8 @@ public record OpenReplica(
     }
 
     LogSource.Read read(LogPoint after, int bytesMax) {
-        // Read the end before the staleness check, because the record that marks a log as stale
-        // must never be sent to the mirror.
+        // Read the end position before checking whether the log is stale. In this order, the range
+        // that is sent to the mirror never includes the record that marks the log as stale.
         LogPoint end = state().point();
         Check.input(
                 state().epoch().isLinked() && !state().entry().isStale(),
@@ -78,8 +78,8 @@ public record OpenReplica(
         }
         MessageLog log = store.log();
         if (after.position() == 0) {
-            // Read from the start only in the first site epoch: replaying earlier epochs could
-            // briefly make the mirror a primary.
+            // Serve the log from its start only if it is still in its first site epoch. A mirror
+            // that replayed earlier epochs could briefly become a primary.
             return state().epoch().position() == 0
                     ? readFrom(1, end, bytesMax)
                     : empty(LogSource.Match.UNAVAILABLE);
@@ -116,7 +116,8 @@ public record OpenReplica(
                 BatchRecord record = BatchRecord.of(frame.payload());
                 SiteEntry site = SiteEntry.in(record);
                 if (site != null && site.isStale()) {
-                    // This log was promoted while it was stale. A mirror must not apply the mark.
+                    // This record marked the log as stale before this site was promoted to primary.
+                    // Do not send it, because a mirror must not apply it.
                     return empty(LogSource.Match.UNAVAILABLE);
                 }
                 records.add(record);
@@ -128,8 +129,9 @@ public record OpenReplica(
     }
 
     /**
-     * Returns the end of the last record that ends at or before a position. Searches by frame
-     * index, because the position can lie in an offset gap.
+     * Returns the largest record end position that does not exceed the given log position, together
+     * with that record's checksum. The search uses frame indexes, because the given position can
+     * lie in an offset gap.
      */
     Optional<LogPoint> pointAtOrBefore(long position) {
         long low = store.log().bounds().firstIndex();

@@ -160,8 +160,9 @@ final class AccessGateTest {
     }
 
     /**
-     * Returns the missing permission. An exception about a missing field counts as allowed, because
-     * it shows that the request is open to non-administrators.
+     * Returns the permission that the test user lacks for a request, or an empty string if the
+     * request is allowed. An exception about a missing request field counts as allowed, because
+     * fields are read only for requests that are open to non-administrators.
      */
     private static String missingPermission(RemotingCommand request) {
         try {

@@ -14,8 +14,8 @@ final class EmptyQueueOffsetTest {
     @RegisterExtension final BrokerFixture fixture = new BrokerFixture();
 
     /**
-     * Without a start offset, the consumer would query the maximum offset next and skip the
-     * messages that arrived in between.
+     * The broker must return a start offset even for an empty queue. Otherwise the consumer would
+     * query the maximum offset next and skip the messages that arrived in between.
      */
     @Test
     void aPushConsumerStartsAtTheBeginningOfAQueueThatIsStillEmpty() throws Exception {

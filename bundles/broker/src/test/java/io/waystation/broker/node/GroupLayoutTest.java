@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The VIP channel must not take the port of a node that starts later on the same host. */
+/**
+ * Tests that the VIP channel does not take the port of a node that starts later on the same host.
+ */
 final class GroupLayoutTest {
     private static final NodeInfo SELF = node("n1", 10_913);
     private static final NodeInfo OTHER = node("n2", 10_911);

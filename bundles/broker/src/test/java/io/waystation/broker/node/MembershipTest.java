@@ -103,7 +103,10 @@ final class MembershipTest {
         assertEquals(List.of("for B"), bodies(member.call(again.add("subVersion", 2))));
     }
 
-    /** Requests from several broker groups can block all callback threads of a client. */
+    /**
+     * With several broker groups, the broker must not query a member's subscriptions, because
+     * concurrent queries can block all callback threads of the client.
+     */
     @Test
     void sendsNoRequestToAMemberIfThereAreSeveralBrokerGroups() throws Exception {
         fixture.routes.publishTopics(

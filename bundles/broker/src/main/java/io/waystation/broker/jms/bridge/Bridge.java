@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * One destination's link to a topic. An internal subscription collects the messages to export; an
- * offset per queue of the topic records what has been imported.
+ * Links one JMS destination to a RocketMQ topic. An internal JMS subscription collects the messages
+ * to export to the topic. For imports, the bridge stores its offset in each queue of the topic.
  */
 final class Bridge {
     private static final QueueIndex.Limits SLICE = new QueueIndex.Limits(256, 1 << 20, 256);
@@ -162,7 +162,7 @@ final class Bridge {
         List<StoredMessage> messages = new ArrayList<>();
         long next = offset;
         long previous = -1;
-        // A read can end without a message at an offset gap.
+        // Read in a loop, because a read that reaches an offset gap can return no message.
         while (messages.isEmpty() && next < index.nextOffset() && next > previous) {
             previous = next;
             next =

@@ -97,7 +97,10 @@ final class MessageMapping {
                 .with(JmsField.BODY, body == null ? bytes(message.body()) : body);
     }
 
-    /** Returns the RocketMQ copy, or null if its properties cannot be represented. */
+    /**
+     * Converts a JMS message to a RocketMQ message. Returns null if its properties cannot be
+     * represented in RocketMQ's format.
+     */
     static @Nullable MessageDraft toRocketMq(JmsFields envelope, byte[] body, String topic) {
         Map<String, String> properties = properties(envelope);
         StringBuilder block = new StringBuilder();

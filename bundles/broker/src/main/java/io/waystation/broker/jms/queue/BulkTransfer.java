@@ -18,7 +18,10 @@ import java.util.function.BiConsumer;
 public final class BulkTransfer {
     private static final int SLICE_ROWS = 1024;
 
-    /** Scheduled messages come first, because they can become available meanwhile. */
+    /**
+     * The tables to process, in order. Scheduled messages come first, because they can move to the
+     * table of available messages during the operation.
+     */
     private static final List<Table> TABLES = List.of(Table.SCHEDULED, Table.AVAILABLE);
 
     private static final int PROGRESS_LENGTH = 5;

@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** All destinations and subscriptions. Invalid requests throw before anything is changed. */
+/**
+ * The registry of all JMS destinations and subscriptions. An invalid request throws an exception
+ * before anything is changed.
+ */
 public final class Catalog {
     static final JmsAddress DEAD_LETTERS = JmsAddress.queue(JmsProtocol.DEAD_LETTER_QUEUE);
 
@@ -62,7 +65,7 @@ public final class Catalog {
         return byAddress.get(address);
     }
 
-    /** Returns a destination that must exist. */
+    /** Returns a destination, or throws an exception if it does not exist. */
     public Destination get(JmsAddress address) {
         Destination destination = find(address);
         if (destination == null) {
@@ -71,14 +74,22 @@ public final class Catalog {
         return destination;
     }
 
-    /** Returns a destination, creating it if that is allowed on first use. */
+    /**
+     * Returns a destination. A missing one is created if auto-creation is enabled and the
+     * destination is not temporary.
+     */
     public Destination use(JmsAddress address) {
         return createsOnFirstUse && !address.isTemporary()
                 ? ensure(address, Destination.NO_OWNER)
                 : get(address);
     }
 
-    /** Returns a destination, creating it for an owner if it does not exist. */
+    /**
+     * Returns a destination, creating it if it does not exist.
+     *
+     * @param owner the number of the connection that owns a new destination, or {@link
+     *     Destination#NO_OWNER}
+     */
     public Destination ensure(JmsAddress address, long owner) {
         Destination destination = find(address);
         if (destination != null) {

@@ -14,7 +14,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Opens and fills {@linkplain Cursor cursors}, which share a fixed number of window slots. */
+/**
+ * Opens {@linkplain Cursor cursors} and loads messages into their in-memory windows. All windows
+ * share a fixed total capacity.
+ */
 public final class Cursors {
     private static final int SLOTS = 1 << 17;
     private static final int WINDOW_MIN = 4;

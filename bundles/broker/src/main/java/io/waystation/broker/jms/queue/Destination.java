@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A queue, whose consumers share one subscription, or a topic, which has any number. */
+/**
+ * A JMS queue or topic. A queue has exactly one subscription, which its consumers share. A topic
+ * has any number of subscriptions.
+ */
 public final class Destination {
-    /** The owner of a destination or subscription that belongs to no connection. */
+    /** The owner value that means that a destination or subscription belongs to no connection. */
     public static final long NO_OWNER = 0;
 
     private final long id;

@@ -42,7 +42,10 @@ public final class Queues {
         this.isClockSuspect = isClockSuspect;
     }
 
-    /** Adds a message behind all others of its priority, now or at a due time. */
+    /**
+     * Adds a message after all others of its priority. It becomes available immediately or, if it
+     * is delayed, at its due time.
+     */
     public void enqueue(Subscription subscription, QueuedMessage message, long dueMs) {
         subscription.counters.depth++;
         subscription.addBytes(message.bytes());
@@ -56,7 +59,7 @@ public final class Queues {
         }
     }
 
-    /** Makes a message available at its place in the order. */
+    /** Makes a message available for delivery, at the position given by its sort key. */
     public void makeAvailable(Subscription subscription, QueuedMessage message) {
         rows.insert(
                 Table.AVAILABLE.key(subscription.id(), message.order()),
@@ -89,7 +92,8 @@ public final class Queues {
     }
 
     /**
-     * Removes an available message that has expired, or dead-letters it if the clock may be wrong.
+     * Deletes an available message that has expired. If the system clock may be wrong, the message
+     * is moved to the dead-letter queue instead.
      */
     public void expire(Subscription subscription, QueuedMessage message) {
         take(subscription, message);
@@ -154,8 +158,8 @@ public final class Queues {
     }
 
     /**
-     * Removes a {@link Table#SCHEDULED} row, which hands its message to the caller as {@link #take}
-     * does.
+     * Deletes the {@link Table#SCHEDULED} row of a message. As with {@link #take}, the caller must
+     * store, return or remove the message before the next flush.
      */
     void takeScheduled(Subscription subscription, byte[] key) {
         rows.delete(key);

@@ -5,7 +5,10 @@ import io.waystation.broker.jms.selector.Selector;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A set of messages whose consumers compete: a queue, or one subscription to a topic. */
+/**
+ * A set of messages, each of which is delivered to one of several competing consumers. It
+ * represents either a JMS queue or one subscription to a topic.
+ */
 public final class Subscription {
     private final long id;
     private final Destination destination;
@@ -78,7 +81,10 @@ public final class Subscription {
         return counters.bytes + reservedBytes;
     }
 
-    /** Returns whether the quota allows further messages. */
+    /**
+     * Returns whether the given numbers of messages and bytes can be added without exceeding the
+     * destination's limits.
+     */
     public boolean hasRoomFor(long messages, long bytes) {
         DestinationSettings settings = destination.settings;
         return isWithin(counters.depth + reservedMessages + messages, settings.messagesMax())

@@ -12,8 +12,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Prepares a selector for the library: bounds its size and depth, rejects the extensions that JMS
- * does not have, and replaces each {@code LIKE} with a variable for a {@link LikeCondition}.
+ * Prepares a selector's text for the artemis-selector parser. It limits the selector's size and
+ * nesting depth, and rejects syntax extensions that are not part of JMS. It also replaces each
+ * {@code LIKE} expression with a variable, which a {@link LikeCondition} evaluates.
  */
 final class SelectorSource {
     private static final int DEPTH_MAX = 64;

@@ -39,7 +39,10 @@ public record Caller(@Nullable ClientRights rights) {
         return rights == null ? "" : rights.accessKey();
     }
 
-    /** Returns whether this caller may use a connection or XA branch that a user created. */
+    /**
+     * Returns whether this caller may use a connection or XA branch that was created by the given
+     * user.
+     */
     boolean mayActFor(String owner) {
         return rights == null
                 || rights.isAdministrator()

@@ -39,7 +39,10 @@ public final class ClientConnection {
 
     long deadlineNs;
 
-    /** Bytes of deliveries that wait for their commit. */
+    /**
+     * The total size in bytes of the deliveries that have not been sent yet because they are not
+     * committed.
+     */
     long unsentBytes;
 
     ClientConnection(long number, String id, String user) {

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The lifecycle of connections: attachment to sockets, client ids, timeouts and loss. */
+/**
+ * Manages the lifecycle of JMS connections. It attaches them to sockets, registers their client
+ * ids, and handles timeouts and lost connections.
+ */
 final class Connections {
     private static final int ID_CHARS_MAX = 64;
     private static final int FORGET_SLICE = 256;
@@ -112,7 +115,8 @@ final class Connections {
                 throw JmsError.INVALID_CLIENT_ID.exception(
                         "Client id " + clientId + " is in use by another connection");
             }
-            // A restarted application need not wait for its predecessor's grace period.
+            // The connection that holds this client id is disconnected. Release it now, so that a
+            // restarted application does not have to wait for the reconnect grace period.
             markLost(holder);
         }
         connection.clientId = clientId;
@@ -151,8 +155,9 @@ final class Connections {
     }
 
     /**
-     * Starts a new connection epoch if an unclean election, restore or site failover has lost
-     * requests that were already acknowledged.
+     * Starts a new connection epoch if the broker has lost requests that it had already
+     * acknowledged to the client. This can happen after an unclean election, a restore or a site
+     * failover.
      */
     private void restartIfBehind(ClientConnection connection, JmsFields request) {
         rows.skipIdsTo(request.get(JmsField.LAST_DELIVERY, 0L));

@@ -64,7 +64,7 @@ final class Consumers {
                         new RowWriter().number(subscription.id()).text(remaining.text()));
     }
 
-    /** Checks that a destination is not a temporary one of another connection. */
+    /** Throws an exception if the destination is temporary and belongs to another connection. */
     static void requireAccess(ClientConnection connection, Destination destination) {
         if (destination.address().isTemporary() && destination.owner() != connection.number) {
             throw JmsError.INVALID_DESTINATION.exception(
@@ -156,7 +156,8 @@ final class Consumers {
         }
         boolean isUnchanged = existing.destination() == topic && existing.spec().equals(spec);
         boolean canJoin = isUnchanged && (spec.isShared() || existing.consumers() == 0);
-        // Replacing a subscription fails if it has a consumer.
+        // If the existing subscription cannot be joined, replace it. This throws an exception if it
+        // still has a consumer.
         return canJoin ? existing : catalog.subscribe(topic, spec);
     }
 

@@ -26,7 +26,7 @@ final class Deliveries {
     private final MessageGroups groups = new MessageGroups();
     private int total;
 
-    /** How a delivery ends. */
+    /** The outcome of a delivery, which determines whether its message is deleted or requeued. */
     enum Outcome {
         ACKNOWLEDGED,
         /** The application has not seen the message. */
@@ -124,7 +124,10 @@ final class Deliveries {
         }
     }
 
-    /** Returns deliveries to their subscriptions, not necessarily in one log entry. */
+    /**
+     * Completes the given deliveries of a connection with the given outcome. The changes may be
+     * split across several log entries.
+     */
     void release(ClientConnection connection, Outcome outcome, long... ids) {
         for (Delivery delivery : detach(connection, ids)) {
             end(delivery, outcome);

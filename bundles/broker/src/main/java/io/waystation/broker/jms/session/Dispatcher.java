@@ -101,8 +101,8 @@ public final class Dispatcher {
                 hasProgressed = true;
             }
         }
-        // Run again: one consumer's progress can bring messages of another consumer's message
-        // groups into the window.
+        // Dispatch this subscription again. The deliveries may have made room in the cursor's
+        // window for messages whose message group is bound to another consumer.
         if (hasProgressed) {
             store.queues().markReady(subscription);
         }

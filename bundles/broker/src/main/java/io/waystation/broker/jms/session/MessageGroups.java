@@ -12,8 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Binds each {@code JMSXGroupID} to one consumer. A group moves only while none of its messages is
- * unacknowledged, so a new master rebuilds the bindings that matter from the stored deliveries.
+ * Binds each message group ({@code JMSXGroupID}) to one consumer. A group can move to another
+ * consumer only while it has no unacknowledged deliveries. A new master can therefore rebuild all
+ * required bindings from the stored deliveries.
  */
 final class MessageGroups {
     private static final int IDLE_MAX = 65_536;
@@ -64,8 +65,8 @@ final class MessageGroups {
     }
 
     /**
-     * Records the end of a delivery, and returns whether it was the last unacknowledged one of its
-     * message group.
+     * Records that a delivery was acknowledged or requeued, and returns whether it was the last
+     * unacknowledged delivery of its message group.
      */
     boolean ended(Delivery delivery) {
         Key key = new Key(delivery.subscription(), delivery.message().group());

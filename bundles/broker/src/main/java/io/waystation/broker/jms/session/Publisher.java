@@ -127,7 +127,9 @@ final class Publisher {
         }
     }
 
-    /** Enqueues a routed message, or discards it. Never fails. */
+    /**
+     * Enqueues a routed message if its send is committed, and otherwise discards it. Never fails.
+     */
     void complete(RoutedMessage routed, boolean isCommitted) {
         for (long id : routed.subscriptions()) {
             Subscription subscription = store.catalog().subscription(id);

@@ -25,9 +25,10 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * Finds the JMS messages that were committed in a quarantined tail, including those whose
- * transaction or upload began before it. Rolled-back sends, and copies that retention made of older
- * messages, are ignored. Holds no message bodies. Not thread-safe.
+ * Finds the JMS messages that were committed in a quarantined log tail, which is a part of the log
+ * that was truncated and saved. This includes messages whose transaction or upload began before the
+ * tail. It ignores rolled-back sends, and older messages that were only relocated into the tail for
+ * retention. Holds no message bodies. Not thread-safe.
  */
 public final class TailMessages {
     private final SendLookup log;
@@ -42,7 +43,10 @@ public final class TailMessages {
 
     /** The log positions of a message's envelope and of its chunks. */
     public record Send(long envelope, List<Long> chunks) {
-        /** Returns the positions of the parts that precede a position. */
+        /**
+         * Returns the log positions of the chunks and the envelope that lie before the given
+         * position.
+         */
         public List<Long> positionsBefore(long end) {
             return Stream.concat(chunks.stream(), Stream.of(envelope))
                     .filter(position -> position < end)

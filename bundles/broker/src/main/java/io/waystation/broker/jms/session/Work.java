@@ -5,7 +5,10 @@ import java.util.List;
 
 /** The sends and acknowledgements of a local transaction or XA branch. */
 final class Work {
-    /** The id in the keys of this transaction's rows. */
+    /**
+     * The id of this transaction or XA branch, which is part of the keys of its rows in the state
+     * table.
+     */
     final long id;
 
     final List<RoutedMessage> sends = new ArrayList<>();

@@ -113,8 +113,9 @@ public final class Payloads {
     }
 
     /**
-     * Returns the oldest log position of a live payload. The result is safe whether or not the
-     * pending changes commit.
+     * Returns the oldest log position of a payload that is still referenced. It considers both the
+     * committed and the uncommitted rows, so the log can be trimmed up to the result whether or not
+     * the pending changes commit.
      */
     public long firstNeeded() {
         byte[] prefix = Table.PAYLOAD.key();
@@ -132,8 +133,9 @@ public final class Payloads {
     }
 
     /**
-     * Copies a batch of the payloads before a position to the end of the log, if that frees much
-     * more space than it writes. A dense backlog is not moved.
+     * Copies a batch of the payloads before a log position to the end of the log, so that retention
+     * can delete the old part. Nothing is copied unless this frees much more space than it writes,
+     * so a part of the log that consists mostly of live payloads stays in place.
      *
      * @return whether anything was copied
      */

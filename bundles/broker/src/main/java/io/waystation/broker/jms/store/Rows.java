@@ -62,8 +62,9 @@ public final class Rows {
         this.log = log;
         this.onFailure = onFailure;
         Row limit = get(Table.ID_LIMIT.key());
-        // Clients may hold ids from a lost part of the log. New ids must be higher: the log
-        // position ensures this after an unclean election, and the clock after a restore.
+        // Clients may hold ids that were issued in a lost part of the log, and new ids must be
+        // higher than those. Adding the log position ensures this after an unclean election. Adding
+        // the wall-clock time ensures it after a restore.
         lastId =
                 Math.max(
                         log.appliedPosition() + nowMs * IDS_PER_MS,
@@ -207,7 +208,10 @@ public final class Rows {
         isOpen = false;
     }
 
-    /** Returns a completion that runs an action on commit and fails this object otherwise. */
+    /**
+     * Returns a completion that runs the action when a log entry commits. If the entry is refused,
+     * the completion closes this object and calls the failure callback.
+     */
     Completion completion(Runnable action) {
         return new Completion() {
             @Override

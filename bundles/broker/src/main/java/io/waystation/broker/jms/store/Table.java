@@ -6,9 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The kinds of JMS row; part of the disk format. A key is {@code 'J'}, the table's letter and the
- * listed parts as int64. A value is a {@link RowWriter} sequence, to which later formats may
- * append.
+ * The kinds of JMS rows in the state table. They are part of the disk format. A key consists of
+ * {@code 'J'}, the table's letter, and the key parts that each constant lists, encoded as int64. A
+ * value is a sequence of fields written by {@link RowWriter}. Later format versions may append
+ * fields.
  */
 public enum Table {
     /**
@@ -52,8 +53,9 @@ public enum Table {
     SEQUENCE('u'),
     /**
      * Key: connection number, sequence number. Value: the error code and text of the failed
-     * request. For a range of requests that never arrived, the key holds its last sequence number,
-     * and the value is 0 and its first sequence number.
+     * request. A row can also represent a range of requests that never arrived. Its key then holds
+     * the last sequence number of the range, and its value is 0 followed by the first sequence
+     * number.
      */
     FAILURE('e'),
     /** Key: connection number, consumer number. Value: subscription id, selector. */

@@ -45,7 +45,7 @@ public final class OffsetResetProcessor {
         this.sessions = sessions;
     }
 
-    // Reset to a timestamp or to an explicit offset.
+    // Resets a consumer group's offsets to a timestamp or to an explicit offset.
 
     public void reset(RemotingChannel channel, RemotingCommand request) {
         ResetOffsetRequestHeader header = ResetOffsetRequestHeader.decode(request);
@@ -152,7 +152,7 @@ public final class OffsetResetProcessor {
         }
     }
 
-    // Copy the offsets of another consumer group.
+    // Copies the offsets of one consumer group to another.
 
     public void copy(RemotingChannel channel, RemotingCommand request) {
         String from = request.requiredText("srcGroup");

@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Propagates one offset reset to a group's running consumers. Most are redirected at their next
- * pull. Push consumers for which a redirect is not enough receive a reset request instead, which
- * pauses RocketMQ's clients for ten seconds. Thread-safe once its queues are added.
+ * Propagates one offset reset to the running consumers of a group. Most consumers receive the new
+ * offset in the response to their next pull, which is called a redirect. If that is not sufficient
+ * for a push consumer, it receives a reset request instead. Such a request pauses RocketMQ's
+ * clients for ten seconds. Thread-safe once all queues have been added.
  */
 final class ResetDelivery {
     private static final int CPP = Language.number("CPP");
@@ -54,7 +55,7 @@ final class ResetDelivery {
         this.header = header;
         ConsumerSession session = sessions.consumers(header.group());
         RequestMode mode = context.view().requestMode(header.group(), header.topic());
-        // POP consumers keep no offsets.
+        // POP consumers do not track offsets, so they need no notification.
         members = session == null || (mode != null && mode.isPop()) ? List.of() : session.members();
         isPush = session != null && session.isPush();
         isBroadcasting = session != null && session.isBroadcasting();

@@ -200,8 +200,9 @@ public final class SettingsProcessor {
 
     public void group(RemotingChannel channel, RemotingCommand request) {
         String name = request.requiredText("group");
-        // RocketMQ creates a missing group on this request, and its proxy relies on that.
-        // Waystation's client uses the request to test for existence.
+        // Create a missing consumer group as RocketMQ does, because its proxy relies on that.
+        // Waystation's own client is exempt, because it uses this request to test whether a group
+        // exists.
         if (context.view().group(name) != null || ClientCompatibility.isOwnClient(request)) {
             channel.respond(groupResponse(request, name));
             return;

@@ -33,7 +33,10 @@ final class TopicAttributes {
         return changes;
     }
 
-    /** Returns a topic's attribute bits after changes; attributes that are not named stay. */
+    /**
+     * Applies attribute changes and returns the topic's new attribute bits. Attributes that the
+     * changes do not name keep their values.
+     */
     static int bits(@Nullable TopicSettings before, Map<String, String> changes) {
         int localFirst = before == null ? 0 : before.permissions() & TopicSettings.LOCAL_FIRST;
         int type = before == null ? 0 : before.permissions() & TopicSettings.MESSAGE_TYPE;

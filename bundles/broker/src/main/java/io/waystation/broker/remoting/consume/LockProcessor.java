@@ -63,7 +63,8 @@ public final class LockProcessor {
 
     public void unlock(RemotingChannel channel, RemotingCommand request) {
         LockBatchRequest body = decode(request);
-        // Consumers also release the queues that a resize has removed.
+        // Accept queue ids beyond the topic's current queue count, because consumers also unlock
+        // queues that a resize has removed.
         lockCommands.unlock(
                 body.consumerGroup(),
                 body.clientId(),
@@ -106,8 +107,8 @@ public final class LockProcessor {
     }
 
     /**
-     * Responds with no locks after releasing those that the client held. Used while another zone's
-     * consumers are being served.
+     * Responds with an empty lock set once the client's locks have been released. It is used when
+     * the client may not consume, because the broker is serving the consumers of another zone.
      */
     private record NoLocks(RemotingChannel channel, RemotingCommand request) implements Completion {
 

@@ -130,8 +130,9 @@ public final class OffsetProcessor {
         }
         long queue = topic.queue(header.queueId());
         if (!context.replica().isMaster()) {
-            // Reject the update now. If it were queued, it could run after an election whose offset
-            // gap has not been checked here.
+            // Reject the update instead of queueing it. A queued update could run after this
+            // replica is elected master, and the redelivery check below would not have covered an
+            // offset gap from that election.
             channel.respond(
                     request.response(
                             ResponseCode.SERVICE_NOT_AVAILABLE,
@@ -197,9 +198,9 @@ public final class OffsetProcessor {
     }
 
     /**
-     * Responds with the store time of a queue's first message. As an extension, {@code fromOffset}
-     * skips the earlier messages, and the response then includes the number of offsets from there
-     * on that hold no message.
+     * Responds with the store time of a queue's first message. The optional field {@code
+     * fromOffset} is a Waystation extension that starts the search at the given offset. The
+     * response then also reports how many offsets from there on hold no message.
      */
     public void earliestTime(RemotingChannel channel, RemotingCommand request) {
         QueueIndex queue = queue(request);

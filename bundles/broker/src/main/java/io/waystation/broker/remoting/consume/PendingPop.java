@@ -34,8 +34,8 @@ import java.util.function.IntPredicate;
 /** A POP request that is waiting for its response. Used by one thread at a time. */
 final class PendingPop extends PopCommand {
     /**
-     * The lower bound of the initial response buffer, which is sized as if all messages were as
-     * long as the first.
+     * The minimum initial size of the response buffer. The initial size is estimated from the
+     * length of the first message.
      */
     private static final int BUFFER_BYTES_MIN = 4_096;
 
@@ -101,8 +101,9 @@ final class PendingPop extends PopCommand {
     }
 
     /**
-     * Filters a retry topic. At feature level 1, its name can collide with the retry topic of a
-     * push consumer group.
+     * Returns whether a message in a retry topic is a POP retry. At feature level 1, a POP retry
+     * topic can have the same name as the retry topic of a push consumer group, and may then
+     * contain that group's messages.
      */
     @Override
     protected boolean acceptsRetry(String retryTopic, ByteBuffer message) {
@@ -256,7 +257,8 @@ final class PendingPop extends PopCommand {
         if (properties.length() <= PropertyLimit.BYTES_MAX) {
             writer.topic(parameters().topic());
         } else {
-            // The receipt does not fit. Keep the retry topic's name, from which clients derive it.
+            // The receipt would exceed the size limit for properties, so omit it. The message keeps
+            // the name of the retry topic, from which clients derive the receipt.
             properties.remove(PropertyName.POP_CK);
         }
         writer.properties(PropertyLimit.fit(properties.view()));

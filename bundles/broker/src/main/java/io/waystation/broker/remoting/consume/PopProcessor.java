@@ -246,7 +246,8 @@ public final class PopProcessor {
     }
 
     private PopReceipt receipt(AckRequestHeader header, PopCheck check) {
-        // Clients that do not support retry topic V2 send the name of the original topic.
+        // Clients that do not support V2 retry topic names send the name of the original topic, so
+        // derive the actual topic from the receipt.
         String name =
                 Names.isRetry(header.topic())
                         ? header.topic()

@@ -8,9 +8,10 @@ import io.waystation.broker.remoting.BrokerContext;
 import java.util.function.LongConsumer;
 
 /**
- * Handles a pull whose offset is beyond the end of the queue that the master has applied. A slave
- * can apply and deliver a message first, so the offset is out of range only if it is also beyond
- * the messages that the master has proposed. The actions run on a reader thread.
+ * Handles a pull whose offset is beyond the last message that the master has applied to the queue.
+ * Such an offset can be valid, because a slave can apply and deliver a message before the master
+ * applies it. The offset is out of range only if it is also beyond the messages that the master has
+ * proposed for replication. Both actions run on a reader thread.
  *
  * @param await holds the pull until messages arrive
  * @param outOfRange redirects the pull to the given offset
@@ -35,8 +36,8 @@ record PullBeyondEnd(
     }
 
     /**
-     * Holds the pull, because the proposed end is unknown. It is checked again when the next
-     * message arrives.
+     * Holds the pull, because the query for the queue's end offset was refused. The pull is checked
+     * again when the next message arrives.
      */
     @Override
     public void refused(Refusal refusal) {

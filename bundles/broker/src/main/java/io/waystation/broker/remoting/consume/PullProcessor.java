@@ -58,8 +58,8 @@ public final class PullProcessor {
     private static final int INITIAL_BUFFER_BYTES_MAX = 256 << 10;
 
     /**
-     * The number of woken pulls that the waking thread serves itself. The rest go to reader
-     * threads.
+     * The maximum number of held pulls that are served directly on the thread that wakes them. The
+     * rest are passed to reader threads.
      */
     private static final int INLINE_WAKEUPS_MAX = 8;
 
@@ -169,8 +169,8 @@ public final class PullProcessor {
     private @Nullable PendingReset resetOf(Pull pull) {
         String group = pull.header().consumerGroup();
         PendingReset reset = sessions.resets().find(group, pull.queueKey());
-        // The Puller of Waystation's client is not a group member and reads at offsets chosen by
-        // the application, so resets do not apply.
+        // Offset resets do not apply to the Puller API of Waystation's client. A Puller is not a
+        // group member, and reads at offsets that the application chooses.
         boolean isPuller =
                 reset != null
                         && ClientCompatibility.isOwnClient(pull.request())
@@ -248,8 +248,9 @@ public final class PullProcessor {
             // Every broker group has the trace topic, so this tests for a cluster with a single
             // group.
             if (context.routes().queues(Names.TRACE_TOPIC).size() == 1) {
-                // Query the client only in that case: requests from several broker groups can block
-                // all of its callback threads.
+                // Query the client's subscriptions only if there is a single broker group.
+                // Concurrent queries from several groups can block all of the client's callback
+                // threads.
                 missed.querySubscriptions(channel, header.consumerGroup());
             }
             throw new WireException(

@@ -13,8 +13,8 @@ import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Expired POP deliveries, handed to one worker at the pace at which the log commits their retries.
- * Thread-safe.
+ * Queues expired POP deliveries for a single redelivery worker. It limits the size of the
+ * uncommitted redeliveries, so that the worker cannot outpace the log. Thread-safe.
  */
 final class RedeliveryQueue {
     private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
@@ -48,7 +48,7 @@ final class RedeliveryQueue {
         }
     }
 
-    /** Returns the worker's next delivery, or null if the worker must end. */
+    /** Returns the next delivery for the worker, or null if the worker must exit. */
     synchronized @Nullable PopExpired next() {
         hasWorker = isReady();
         return hasWorker ? queued.removeFirst() : null;

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  * Decides whether this group is the JMS home group, which stores all JMS state, and publishes the
  * route by which clients find it.
  *
- * <p>A group that stores JMS state remains the home permanently. Until one does, the group that the
- * controller has recorded publishes the route as a candidate. A mirror or a restored backup may
- * bring state into another group, so the candidate accepts its first request only while every other
- * group has a master and none of them publishes the route.
+ * <p>A group that stores JMS state remains the home permanently. While no group has such state, the
+ * group chosen by the controller is the candidate and publishes the route. Mirroring or restoring a
+ * backup may bring JMS state into another group. The candidate therefore accepts its first request
+ * only while every other group has a master and none of them publishes the route.
  */
 public final class JmsHome {
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);

@@ -16,8 +16,8 @@ import io.waystation.wire.net.RemotingChannel;
 
 /**
  * Implements request-reply messaging by forwarding a reply to the requester, if it is connected to
- * this broker. Replies are not stored: the requester waits a few seconds and then retries or gives
- * up. Runs on I/O threads.
+ * this broker. Replies are not stored, because the requester waits only a few seconds before it
+ * retries or times out. Runs on I/O threads.
  */
 public final class ReplyProcessor {
     private static final long TIMEOUT_MS = 3_000;

@@ -216,7 +216,8 @@ public final class SendProcessor {
     }
 
     private MessageDraft draft(ByteBuffer body, ByteBuffer sent, String topic, PropertyScan scan) {
-        // A POP consumer would acknowledge a forwarded message with its old receipt.
+        // An application may resend a message that it received by POP. Remove the old receipt,
+        // because the next POP consumer would otherwise acknowledge the message with it.
         ByteBuffer properties =
                 scan.hasReceipt()
                         ? new PropertiesWriter().load(sent).remove(PropertyName.POP_CK).view()
@@ -299,8 +300,8 @@ public final class SendProcessor {
     }
 
     /**
-     * Returns whether a group consumes in order. Such consumers retry locally, and send back only
-     * the messages that they have given up on.
+     * Returns whether a consumer group consumes in order. Such consumers retry locally, and send a
+     * message back only after all local retries have failed.
      */
     private boolean isOrderly(String group) {
         ConsumerSession session = sessions.consumers(group);

@@ -33,13 +33,19 @@ import java.util.function.Consumer;
  * object. Delayed and half messages are never treated as duplicates. Thread-safe.
  */
 public final class SendDeduplicator {
-    /** Maximum age of the original, relative to the previous master's last record. */
+    /**
+     * The maximum age of a stored message that a send can be a duplicate of. The age is measured
+     * from the time of the previous master's last record.
+     */
     private static final long AGE_MS_MAX = TimeUnit.SECONDS.toMillis(10);
 
     /** The time after an election during which sends are checked for duplicates. */
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Bounds the work for a producer that sends every message with the same key. */
+    /**
+     * The maximum number of stored messages that a send is compared with. It bounds the work if a
+     * producer sends every message with the same key.
+     */
     private static final int CANDIDATES_MAX = 16;
 
     private final MasterQueries masterQueries;

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Everything about a message that its producer controls and that a retry leaves unchanged. */
+/**
+ * The fields of a message that are set by its producer and stay the same on a retry. They are
+ * compared to detect duplicate sends.
+ */
 record SentMessage(
         ByteBuffer body,
         Map<String, String> properties,

@@ -39,7 +39,10 @@ public final class PendingOffsetResets {
         return resets.isEmpty() ? null : resets.get(new Key(group, queue));
     }
 
-    /** Continues the resets of earlier masters. Call it when mastership begins. */
+    /**
+     * Loads the unfinished resets that earlier masters recorded in the log. Must be called when
+     * mastership begins.
+     */
     public void inherit(ResetLog resetLog, GroupView view, NodeClock clock) {
         for (ResetLog.Reset stored : resetLog.pending()) {
             Runnable end = () -> resetLog.end(stored.group(), stored.queue());

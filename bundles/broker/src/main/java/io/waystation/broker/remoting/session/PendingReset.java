@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An offset reset of one queue that running consumers have not applied yet. A consumer is first
- * <em>informed</em>, by a pull response or a request, and then <em>confirms</em> by pulling or
- * committing at that offset. Until then its commits are stale. Thread-safe.
+ * An offset reset of one queue that running consumers have not applied yet. The broker first
+ * <em>informs</em> a consumer of the new offset, in a pull response (a <em>redirect</em>) or in a
+ * reset request. The consumer then <em>confirms</em> the reset by pulling or committing at that
+ * offset. Until then, its offset commits are stale. Thread-safe.
  */
 public final class PendingReset {
     /**
@@ -67,8 +68,8 @@ public final class PendingReset {
     }
 
     /**
-     * Sets a non-blocking action that runs when the reset is adopted or expires, unless it was
-     * cancelled.
+     * Sets a non-blocking action that runs when the consumers have applied the reset or it has
+     * timed out. The action does not run if the reset is cancelled.
      */
     public synchronized void whenEnded(Runnable action) {
         whenEnded = action;
@@ -79,8 +80,9 @@ public final class PendingReset {
     }
 
     /**
-     * Returns the code of a redirecting pull response. Clients drop their buffer if the offset has
-     * moved.
+     * Returns the response code with which a pull is redirected to the new offset. {@code
+     * PULL_OFFSET_MOVED} makes clients drop their buffered messages, so it is not used for a newly
+     * added queue.
      */
     public int responseCode() {
         return scope == Scope.ADDED_QUEUE
@@ -88,7 +90,10 @@ public final class PendingReset {
                 : ResponseCode.PULL_OFFSET_MOVED;
     }
 
-    /** Allows consumers to be informed, once the offset is in the log. */
+    /**
+     * Records that the new offset is committed to the log. Consumers are informed of the reset only
+     * after this call.
+     */
     public synchronized void committed() {
         isCommitted = true;
     }
@@ -101,7 +106,7 @@ public final class PendingReset {
         return isOver;
     }
 
-    /** Returns whether a consumer has yet to be informed. */
+    /** Returns whether the consumer on the given connection has yet to be informed of the reset. */
     public synchronized boolean concerns(RemotingChannel channel) {
         return isCommitted
                 && !isOver
@@ -114,7 +119,10 @@ public final class PendingReset {
         return isOver || !Collections.disjoint(informed, unconfirmed);
     }
 
-    /** Records that the caller informs a consumer; returns false if that is unnecessary. */
+    /**
+     * Marks the consumer on the given connection as informed of the reset. Returns false if it does
+     * not need to be informed.
+     */
     public synchronized boolean inform(RemotingChannel channel) {
         if (!concerns(channel)) {
             return false;
@@ -141,7 +149,8 @@ public final class PendingReset {
             if (inform(channel)) {
                 return redirected.add(channel);
             }
-            // The first redirect may have gone to a pull that the member had abandoned.
+            // Repeat the redirect until the member confirms it. The first one may have been the
+            // response to a pull that the member was no longer waiting for.
             return !isOver && redirected.contains(channel) && unconfirmed.contains(channel);
         }
         confirm(channel);
@@ -161,8 +170,8 @@ public final class PendingReset {
     }
 
     /**
-     * Ends the reset if it has timed out, and returns whether it is over. It waits without a time
-     * limit for a connected member that does not pull.
+     * Ends the reset if it has timed out, and returns whether it has ended. The timeout does not
+     * apply while the reset is waiting to inform a connected member that has not pulled yet.
      */
     synchronized boolean expire(boolean groupHasMembers) {
         boolean awaitsMember =

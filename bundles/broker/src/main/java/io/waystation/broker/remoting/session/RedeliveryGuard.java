@@ -20,15 +20,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Redelivers messages whose consumption was recorded in a part of the log that was lost.
  *
- * <p>A consumer that fails a message sends it back and advances its offset. If a site failover, an
- * unclean election or a restore loses the retry, that offset would skip the message forever. Each
- * of these events leaves an offset gap. So while a group's stored offset is before a gap, the
- * master accepts commits only up to the offset that it has itself delivered, and redirects a
- * consumer that pulls beyond it. Nothing is stored: the next master derives the same state from the
+ * <p>A consumer that fails to process a message sends it back for a retry and advances its offset.
+ * If a site failover, an unclean election or a restore loses the retry, that offset would skip the
+ * message forever. Each of these events leaves a gap in the queue's offsets. While a consumer
+ * group's stored offset is before a gap, the master accepts commits only up to the offset that it
+ * has itself delivered. A consumer that pulls beyond that offset is redirected to the stored
+ * offset. Nothing is persisted, because the next master derives the same state from the stored
  * offset and the gap.
  *
- * <p>Slaves redirect too, since a pull there would otherwise skip the gap. Thread-safe. The first
- * use of a queue with a gap can read the disk.
+ * <p>Slaves also redirect, since a pull from a slave would otherwise skip the gap. Thread-safe. The
+ * first use of a queue with a gap can read the disk.
  */
 public final class RedeliveryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(RedeliveryGuard.class);
@@ -46,9 +47,10 @@ public final class RedeliveryGuard {
     private record Key(String group, long queue) {}
 
     /**
-     * The messages of one group and queue before the queue's last gap.
+     * A consumer group's progress in redelivering the messages that precede the last offset gap of
+     * a queue.
      *
-     * @param delivered the offset up to which this master has delivered them without a break
+     * @param delivered the offset up to which this master has delivered those messages contiguously
      */
     private record Backlog(Hole gap, AtomicLong delivered) {
         void release() {
@@ -83,9 +85,9 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Returns false if a commit skips messages that need redelivery and must be rejected. A group
-     * member is redirected instead of rejected. The Puller of Waystation's client, which the
-     * console also uses, may set any offset.
+     * Returns whether an offset commit is accepted. It is rejected if it skips messages that need
+     * redelivery, with two exceptions. A group member is redirected instead of rejected. The Puller
+     * API of Waystation's client, which the console also uses, may set any offset.
      */
     public boolean admits(
             RemotingChannel channel,
@@ -170,8 +172,8 @@ public final class RedeliveryGuard {
 
     private boolean isBeyond(Backlog backlog, String group, long queue, long offset) {
         long position = position(backlog, group, queue);
-        // If there is no stored offset, an offset after the gap belongs to a group that started
-        // there.
+        // A consumer group without a stored offset may use any offset after the gap, because it is
+        // assumed to have started consuming there.
         return position < backlog.gap.start()
                 && offset > position
                 && (offset < backlog.gap.end() || view.offset(group, queue) >= 0)

@@ -41,8 +41,9 @@ final class ReturningMembers {
     /** Stops waiting for a client that has sent a heartbeat or has unregistered. */
     void settled(String group, String clientId) {
         if (isWaiting) {
-            // A group without known clients stays until the timeout, because it may have had
-            // members anyway.
+            // Remove the group when its last expected client has reported. A group with no known
+            // clients is kept until the timeout, because it may have members that this replica has
+            // never seen.
             expected.computeIfPresent(
                     group,
                     (name, clients) ->

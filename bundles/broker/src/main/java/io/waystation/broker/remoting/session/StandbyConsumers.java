@@ -15,8 +15,9 @@ public final class StandbyConsumers {
     private static final long ON_STANDBY = -1;
 
     /**
-     * For each connection and queue, {@link #ON_STANDBY} while on standby, and then the resume
-     * offset until the member commits that offset or a later one.
+     * The state of each connection and queue. The value is {@link #ON_STANDBY} while the member's
+     * zone is not being served. Afterwards it is the offset at which the member resumes, and is
+     * kept until the member commits that offset or a later one.
      */
     private final Map<Key, Long> resumeOffsets = new ConcurrentHashMap<>();
 

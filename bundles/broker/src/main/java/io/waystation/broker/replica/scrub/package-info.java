@@ -1,4 +1,4 @@
-/** The background pass over the checksums of a node's stores. */
+/** Verifies the checksums of a node's stores in the background. */
 @NullMarked
 package io.waystation.broker.replica.scrub;
 

@@ -21,16 +21,16 @@ final class DamagePolicy {
     private static final int HAND_OVER_ROUNDS = 20;
 
     /**
-     * The number of handovers after which they are slowed down, because every replica may have the
-     * same damage.
+     * The number of handovers after which further ones are made less often. This limits repeated
+     * handovers when every replica has the same damage.
      */
     private static final int QUICK_HAND_OVERS_MAX = 6;
 
     private static final int SLOW_HAND_OVER_ROUNDS = 1_200;
 
     /**
-     * The rounds to wait before leaving, which is long enough to detect that another damaged
-     * replica has just left.
+     * The number of verification rounds that a damaged replica waits before it leaves the group.
+     * This is long enough to detect that another damaged replica has just left.
      */
     private static final int LEAVE_ROUNDS = 3;
 

@@ -46,8 +46,9 @@ final class Dispute {
     }
 
     /**
-     * Returns whether the local frame is the wrong one. A log that dropped records loses even
-     * against a minority or a slave. Otherwise the majority wins, and the master breaks a tie.
+     * Returns whether the local version of the frame is the wrong one. If one log has dropped the
+     * frame's record, that log is wrong, regardless of the votes and of which replica is master.
+     * Otherwise the majority decides, and the master breaks a tie.
      */
     boolean isLost(long appliedPosition) {
         return opponents()
@@ -59,9 +60,11 @@ final class Dispute {
     }
 
     /**
-     * Returns whether one of the two logs dropped this frame's record. A log that missed an offset
-     * gap stores all later records as no-ops. Terms of the first generation are excluded: it has no
-     * gaps, and its terms recur in unrelated logs, which must not win by being longer.
+     * Returns whether exactly one of the local log and the peer's log lacks this frame's record.
+     * This happens when a log has missed an offset gap, because it then stores all later records as
+     * no-ops. The rule does not apply in term generation 0, which has no gaps. Unrelated logs can
+     * have the same terms in that generation, and such a log must not be preferred merely because
+     * it is longer.
      */
     private boolean isDroppedRecord(Vote vote) {
         return own.hasRecord() != vote.digest.hasRecord()

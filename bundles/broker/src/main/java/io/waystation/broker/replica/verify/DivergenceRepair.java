@@ -23,8 +23,8 @@ import java.util.function.Predicate;
  */
 final class DivergenceRepair {
     /**
-     * The number of rounds after which a diverged peer that decided to stop has left the in-sync
-     * set.
+     * The number of verification rounds to wait for the in-sync set to settle. Within this time, a
+     * diverged peer that is stopping has left the set.
      */
     private static final int SETTLING_ROUNDS = 3;
 
@@ -140,8 +140,8 @@ final class DivergenceRepair {
         sources.removeIf(node -> !peers.containsKey(node) || !health.isHealthy(node));
         NodeId master = find(peers, Response::isFromMaster);
         sourcelessRounds = sources.isEmpty() ? sourcelessRounds + 1 : 0;
-        // A master that stays in office for several rounds proves that the group has a quorum
-        // without this replica.
+        // Count the rounds in which a healthy in-sync replica is reported while this one is
+        // stopped. Several in a row prove that the group has a quorum without this replica.
         roundsWithoutThisReplica =
                 isStopped && !sources.isEmpty() ? roundsWithoutThisReplica + 1 : 0;
         if (sourcelessRounds == SOURCELESS_ROUNDS_MAX) {

@@ -141,7 +141,8 @@ final class SendForwarderTest {
             publish(leaving, master.broker.endpoint(), 1);
 
             CompletableFuture<RemotingCommand> response = sender.start(send("T", 0, "m", ""));
-            // The response to a later request shows that the send has arrived.
+            // Requests on one connection are handled in order, so the response to this second
+            // request proves that the broker has received the first.
             sender.call(send("no such name", 0, "", "").withRemark(SendRequestHeader.FOR_MASTER));
             follow(leaving, master.broker.endpoint());
 
