@@ -32,6 +32,7 @@
     <module>bundles/jms/jakarta</module>
     <module>bundles/raft</module>
     <module>bundles/controller</module>
+    <module>bundles/api-client</module>
     <module>bundles/drill</module>
     <module>bundles/launcher</module>
     <module>bundles/management</module>

@@ -17,6 +17,11 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-api-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-client</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -43,6 +43,7 @@
       <fileMode>0644</fileMode>
       <includes>
         <include>io.waystation:waystation-launcher</include>
+        <include>io.waystation:waystation-api-client</include>
         <include>io.waystation:waystation-client</include>
         <include>io.waystation:waystation-drill</include>
         <include>io.waystation:waystation-wire</include>

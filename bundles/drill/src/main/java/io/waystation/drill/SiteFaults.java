@@ -2,7 +2,7 @@ package io.waystation.drill;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.drill.api.ApiException;
+import io.waystation.apiclient.ApiException;
 import io.waystation.drill.cluster.Awaiter;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.SiteControl;

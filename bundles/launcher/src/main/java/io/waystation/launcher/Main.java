@@ -1,7 +1,7 @@
 package io.waystation.launcher;
 
+import io.waystation.apiclient.ApiException;
 import io.waystation.client.WaystationException;
-import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.ClusterException;
 import io.waystation.launcher.cli.CompletionCommand;
 import io.waystation.launcher.cli.HelpCommand;

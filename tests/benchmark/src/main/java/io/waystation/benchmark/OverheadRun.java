@@ -1,11 +1,11 @@
 package io.waystation.benchmark;
 
+import io.waystation.apiclient.LocalTrust;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
-import io.waystation.drill.api.LocalTrust;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.server.MessageServer;
 import io.waystation.system.server.ProcessCost;

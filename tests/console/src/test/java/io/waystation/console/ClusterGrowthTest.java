@@ -2,8 +2,8 @@ package io.waystation.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.apiclient.LocalTrust;
 import io.waystation.client.ClientOptions;
-import io.waystation.drill.api.LocalTrust;
 import io.waystation.system.drill.AcknowledgedMessages;
 import io.waystation.system.drill.ThreeNodes;
 import io.waystation.system.server.CommandLine;

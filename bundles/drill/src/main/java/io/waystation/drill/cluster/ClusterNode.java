@@ -1,6 +1,6 @@
 package io.waystation.drill.cluster;
 
-import io.waystation.drill.api.ApiClient;
+import io.waystation.apiclient.ApiClient;
 
 import org.jspecify.annotations.Nullable;
 

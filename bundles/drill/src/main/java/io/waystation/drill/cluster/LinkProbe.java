@@ -2,8 +2,8 @@ package io.waystation.drill.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.drill.api.ApiClient;
-import io.waystation.drill.api.ApiException;
+import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 
 /** Checks the DR link of two local sites through the HTTP API. */
 record LinkProbe(ClusterFile cluster) {

@@ -2,12 +2,12 @@ package io.waystation.drill.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
+import io.waystation.apiclient.LocalTrust;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
-import io.waystation.drill.api.ApiClient;
-import io.waystation.drill.api.ApiException;
-import io.waystation.drill.api.LocalTrust;
 import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.waystation.drill.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.drill.api.ApiClient;
+import io.waystation.apiclient.ApiClient;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.waystation.launcher.cli;
 
+import io.waystation.apiclient.LocalTrust;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
-import io.waystation.drill.api.LocalTrust;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Home;

@@ -3,7 +3,7 @@ package io.waystation.launcher.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-import io.waystation.drill.api.ApiClient;
+import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.text.Terminal;

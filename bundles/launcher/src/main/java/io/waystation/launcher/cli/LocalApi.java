@@ -1,6 +1,6 @@
 package io.waystation.launcher.cli;
 
-import io.waystation.drill.api.ApiClient;
+import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.home.Role;

@@ -1,7 +1,7 @@
 package io.waystation.launcher.migration;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.client.Waystation;
-import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleOptions;

@@ -1,9 +1,9 @@
 package io.waystation.launcher.migration;
 
+import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
-import io.waystation.drill.api.ApiClient;
-import io.waystation.drill.api.ApiException;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.home.Home;

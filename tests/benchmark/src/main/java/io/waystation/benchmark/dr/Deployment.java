@@ -1,6 +1,6 @@
 package io.waystation.benchmark.dr;
 
-import io.waystation.drill.api.ApiClient;
+import io.waystation.apiclient.ApiClient;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.SiteLayout;

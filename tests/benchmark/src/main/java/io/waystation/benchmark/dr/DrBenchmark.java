@@ -1,11 +1,11 @@
 package io.waystation.benchmark.dr;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
-import io.waystation.drill.api.ApiClient;
 import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;

@@ -47,6 +47,7 @@ class LayersTest {
     private static final String RAFT_PLUGIN = "plugin replication-raft";
     private static final String MANAGEMENT = "management";
     private static final String WEBAPP = "webapp";
+    private static final String API_CLIENT = "api-client";
     private static final String DRILL = "drill";
     private static final String LAUNCHER = "launcher";
 
@@ -109,6 +110,8 @@ class LayersTest {
                     .definedBy("io.waystation.management..")
                     .layer(WEBAPP)
                     .definedBy("io.waystation.webapp..")
+                    .layer(API_CLIENT)
+                    .definedBy("io.waystation.apiclient..")
                     .layer(DRILL)
                     .definedBy("io.waystation.drill..")
                     .layer(LAUNCHER)
@@ -141,10 +144,12 @@ class LayersTest {
                     .mayOnlyAccessLayers(SPI, WIRE, CLIENT, CONTROLLER)
                     .whereLayer(WEBAPP)
                     .mayOnlyAccessLayers(MANAGEMENT)
+                    .whereLayer(API_CLIENT)
+                    .mayOnlyAccessLayers(SPI, WIRE)
                     .whereLayer(DRILL)
-                    .mayOnlyAccessLayers(WIRE, CLIENT)
+                    .mayOnlyAccessLayers(WIRE, CLIENT, API_CLIENT)
                     .whereLayer(LAUNCHER)
-                    .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, DRILL)
+                    .mayOnlyAccessLayers(SPI, WIRE, STORE, CLIENT, API_CLIENT, DRILL)
                     .ignoreDependency(
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.webapp.."),
                             JavaClass.Predicates.resideInAnyPackage(

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
-import io.waystation.drill.api.ApiClient;
-import io.waystation.drill.api.ApiException;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.LocalCluster;

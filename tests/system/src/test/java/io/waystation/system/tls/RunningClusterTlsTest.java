@@ -3,8 +3,8 @@ package io.waystation.system.tls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
-import io.waystation.drill.api.ApiClient;
 import io.waystation.spi.tls.CertificateIssuer;
 import io.waystation.spi.tls.Pem;
 import io.waystation.spi.tls.TlsIdentity;

@@ -2,7 +2,7 @@ package io.waystation.launcher.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.drill.api.ApiClient;
+import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.home.StartException;
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.client.Waystation;
-import io.waystation.drill.api.ApiClient;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;

@@ -1,4 +1,4 @@
-package io.waystation.drill.api;
+package io.waystation.apiclient;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

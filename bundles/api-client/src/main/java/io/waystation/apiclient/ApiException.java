@@ -1,4 +1,4 @@
-package io.waystation.drill.api;
+package io.waystation.apiclient;
 
 /** An API request was rejected or got no response. The message is meant for the operator. */
 public final class ApiException extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.waystation.drill.api;
+package io.waystation.apiclient;
 
 import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.tls.TlsFiles;
