@@ -103,6 +103,7 @@ final class FullDiskTest {
     @Test
     void resumesWhenAnOperatorFreesSpace() {
         try (MessageServer server = start()) {
+            holdRetention(server);
             KillDrill drill = new KillDrill(server, 1, () -> {}, (int) TIMEOUT.toMillis());
             Report report =
                     drill.during(
@@ -133,6 +134,7 @@ final class FullDiskTest {
     @Tag("node")
     void losesNothingWhenOthersFillTheDiskAndTheNodeIsKilled() {
         try (MessageServer server = start()) {
+            holdRetention(server);
             KillDrill drill = new KillDrill(server, 2, () -> freeSpaceOnceStarted(server));
             Report report =
                     drill.during(
@@ -144,6 +146,16 @@ final class FullDiskTest {
                                 drill.awaitAcknowledged(1000);
                             });
             assertEquals(List.of(), report.violations(), server::logTail);
+        }
+    }
+
+    /**
+     * Sends a message that no consumer reads. Disk pressure deletes consumed messages up to the
+     * first unread one, and the drill would otherwise report those deletions as losses.
+     */
+    private static void holdRetention(MessageServer server) {
+        try (RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {
+            client.producer(ProducerOptions.of("P-unread")).send(Outgoing.of("T-unread", "unread"));
         }
     }
 
