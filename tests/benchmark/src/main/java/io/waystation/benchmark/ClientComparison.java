@@ -86,13 +86,22 @@ final class ClientComparison implements Callable<Integer> {
     private static final int SET_MESSAGE_REQUEST_MODE = 401;
     private static final String BACKLOG = "T-backlog";
 
-    @Option(names = "--rounds", defaultValue = "3", description = "How often (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Number of rounds (${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "8", description = "Measured (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "8",
+            description = "Seconds per measurement (${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--warm-up", defaultValue = "5", description = "Before (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--warm-up",
+            defaultValue = "5",
+            description = "Seconds of warm-up (${DEFAULT-VALUE}).")
     private int warmUpSeconds;
 
     @Option(
@@ -104,10 +113,10 @@ final class ClientComparison implements Callable<Integer> {
     @Option(
             names = "--loads",
             split = ",",
-            description = "Which loads: ${COMPLETION-CANDIDATES}. Default: all.")
+            description = "Loads to run: ${COMPLETION-CANDIDATES}. Default: all.")
     private Set<Load> loads = EnumSet.allOf(Load.class);
 
-    @Option(names = "--flush", defaultValue = "SYNC", description = "(${DEFAULT-VALUE})")
+    @Option(names = "--flush", defaultValue = "SYNC", description = "Flush mode (${DEFAULT-VALUE})")
     private Flush flush = Flush.SYNC;
 
     private final List<Result> results = new ArrayList<>();

@@ -15,9 +15,9 @@ import java.util.List;
         name = "limits",
         mixinStandardHelpOptions = true,
         description =
-                "Measures a node with its shipped flags: how fast it starts, what it takes idle,"
-                    + " with a backlog, with what waits and with many topics. Nothing else should"
-                    + " run on the machine.")
+                "Measures a node with its shipped flags: start time and resource use when idle,"
+                    + " with a backlog, with pending messages and with many topics. Nothing else"
+                    + " should run on the machine.")
 final class Limits {
 
     public static void main(String[] arguments) {
@@ -33,7 +33,11 @@ final class Limits {
     int start(
             @Option(names = "--rounds", defaultValue = "3") int rounds,
             @Option(names = "--backlog", defaultValue = "1000000") int backlog,
-            @Option(names = "--idle", defaultValue = "30", description = "Seconds.") int idle) {
+            @Option(
+                            names = "--idle",
+                            defaultValue = "30",
+                            description = "Seconds of idle measurement.")
+                    int idle) {
         List<StartRun.Result> results = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             results.add(new StartRun(backlog, Duration.ofSeconds(idle)).run());
@@ -58,12 +62,16 @@ final class Limits {
     @Command(
             mixinStandardHelpOptions = true,
             description =
-                    "Delayed messages years ahead and transactions that nobody ends: memory, the"
+                    "Delayed messages years ahead and unresolved transactions: memory, the"
                             + " restart after kill -9, idle processor time.")
     int waiting(
             @Option(names = "--timers", defaultValue = "1000000") int timers,
             @Option(names = "--halves", defaultValue = "100000") int halves,
-            @Option(names = "--idle", defaultValue = "30", description = "Seconds.") int idle) {
+            @Option(
+                            names = "--idle",
+                            defaultValue = "30",
+                            description = "Seconds of idle measurement.")
+                    int idle) {
         System.out.println(new PendingMessagesRun(timers, halves, Duration.ofSeconds(idle)).run());
         return 0;
     }

@@ -32,20 +32,20 @@ final class Main implements Callable<Integer> {
             names = "--servers",
             split = ",",
             defaultValue = "ROCKETMQ,WAYSTATION",
-            description = "Which servers: ${COMPLETION-CANDIDATES}. Default: both.")
+            description = "Servers to run: ${COMPLETION-CANDIDATES}. Default: both.")
     private List<ServerKind> servers = List.of();
 
     @Option(
             names = "--flush",
             split = ",",
             defaultValue = "SYNC,ASYNC",
-            description = "Which flush modes: ${COMPLETION-CANDIDATES}. Default: both.")
+            description = "Flush modes: ${COMPLETION-CANDIDATES}. Default: both.")
     private List<Flush> flushes = List.of();
 
     @Option(
             names = "--modes",
             split = ",",
-            description = "Which measurements: ${COMPLETION-CANDIDATES}. Default: all.")
+            description = "Measurements to run: ${COMPLETION-CANDIDATES}. Default: all.")
     private Set<Mode> modes = EnumSet.allOf(Mode.class);
 
     @Option(
@@ -55,7 +55,7 @@ final class Main implements Callable<Integer> {
                             + " store.md and store.json. About 4 minutes.")
     private boolean storeOnly;
 
-    @Option(names = "--rounds", description = "How often. Default: 3, quick 1.")
+    @Option(names = "--rounds", description = "Number of rounds. Default: 3, quick 1.")
     private int rounds;
 
     @Option(
@@ -63,7 +63,9 @@ final class Main implements Callable<Integer> {
             description = "Leaves out the idle server and the restart with a backlog.")
     private boolean noFootprint;
 
-    @Option(names = "--out", description = "Folder for the report. Default: the module's target.")
+    @Option(
+            names = "--out",
+            description = "Directory for the report. Default: the module's target.")
     private Path out = Locations.root().resolve("tests/benchmark/target");
 
     public static void main(String[] arguments) {

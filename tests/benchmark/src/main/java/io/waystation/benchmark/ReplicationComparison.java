@@ -43,16 +43,22 @@ final class ReplicationComparison implements Callable<Integer> {
             double cpu,
             long failed) {}
 
-    @Option(names = "--rounds", defaultValue = "3", description = "How often (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Number of rounds (${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Measured (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "10",
+            description = "Seconds per measurement (${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--settle",
             defaultValue = "90",
-            description = "Seconds of load before anything counts (${DEFAULT-VALUE}).")
+            description = "Seconds of initial warm-up (${DEFAULT-VALUE}).")
     private int settleSeconds;
 
     @Option(
@@ -64,17 +70,17 @@ final class ReplicationComparison implements Callable<Integer> {
     @Option(
             names = "--servers",
             split = ",",
-            description = "Which: ${COMPLETION-CANDIDATES}. Default: all.")
+            description = "Configurations to run: ${COMPLETION-CANDIDATES}. Default: all.")
     private Set<ReplicationSetup> servers = EnumSet.allOf(ReplicationSetup.class);
 
     @Option(
             names = "--modes",
             split = ",",
             defaultValue = "SYNC_1,SYNC_16,SYNC_64,PIPELINED",
-            description = "Ways of sending (${DEFAULT-VALUE}).")
+            description = "Send modes (${DEFAULT-VALUE}).")
     private Set<Mode> modes = EnumSet.noneOf(Mode.class);
 
-    @Option(names = "--flush", defaultValue = "SYNC", description = "(${DEFAULT-VALUE})")
+    @Option(names = "--flush", defaultValue = "SYNC", description = "Flush mode (${DEFAULT-VALUE})")
     private Flush flush = Flush.SYNC;
 
     private final List<Result> results = new ArrayList<>();
