@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A command that adds or removes one voter. Like {@link GroupCommand.Reaffirm}, it invalidates all
- * pending agreements to elections.
+ * A command that adds or removes one controller voter. Like {@link GroupCommand.Reaffirm}, it
+ * invalidates the voters' pending agreements to hold master elections.
  *
  * <p>No master lease may still depend on an earlier voter set when the leader proposes this
  * command. The leader must therefore first confirm that a majority of the current voters has been

@@ -42,7 +42,10 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     /** The group option that lists the nodes that should host a replica, separated by {@code +}. */
     public static final String MEMBERS = "members";
 
-    /** The option, passed to every group, that lists the drained nodes, separated by {@code +}. */
+    /**
+     * The group option that lists the drained nodes, separated by {@code +}. A drained node should
+     * host no master. Every group receives this option.
+     */
     public static final String DRAINED = "drained";
 
     /** The key that lists the nodes that should be controller voters, separated by {@code +}. */
@@ -63,7 +66,7 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
     }
 
     /**
-     * The result of applying a command. The document is unchanged unless the status is {@link
+     * The result of applying a command. The document is unchanged unless {@code verdict} is {@link
      * Verdict#CONFIRMED}.
      */
     record Result(Verdict verdict, Configuration configuration) {}
@@ -126,7 +129,10 @@ public record Configuration(Map<String, String> values, List<Revision> history) 
         return options;
     }
 
-    /** Returns the desired voters, or an empty list if the document does not set them. */
+    /**
+     * Returns the nodes that should be controller voters, or an empty list if the document does not
+     * list them.
+     */
     public List<NodeId> voters() {
         return nodes(values, VOTERS);
     }

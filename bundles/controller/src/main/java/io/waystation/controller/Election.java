@@ -135,7 +135,7 @@ public record Election(
         return new Election(term, null, cause, Times.UNKNOWN, Votes.NONE, Map.of());
     }
 
-    /** Creates a report that the new master accepts messages. */
+    /** Creates a report that the new master has started to accept messages. */
     public static Election served(Term term, NodeId master, Cause cause, Times times) {
         return new Election(term, master, cause, times, Votes.NONE, Map.of());
     }

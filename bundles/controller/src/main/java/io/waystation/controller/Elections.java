@@ -18,8 +18,8 @@ public record Elections(Map<GroupName, List<Election>> byGroup) {
     public static final Elections NONE = new Elections(Map.of());
 
     /**
-     * The maximum number of elections kept per group. It is small because every state response
-     * contains the whole history.
+     * The maximum number of elections kept per group. It is small because the whole history is sent
+     * in every response to a request for the controller's state.
      */
     static final int KEPT_MAX = 20;
 

@@ -29,7 +29,7 @@ public sealed interface GroupCommand extends ControllerCommand {
     /**
      * Registers a replica that has started.
      *
-     * @param incarnation identifies the replica's incarnation; registering the same incarnation
+     * @param incarnation identifies this start of the replica; registering the same incarnation
      *     again has no effect
      */
     record Register(GroupName group, NodeId node, long incarnation, ReplicaReport report)
@@ -61,8 +61,8 @@ public sealed interface GroupCommand extends ControllerCommand {
             implements GroupCommand {}
 
     /**
-     * Increments the group version and changes nothing else, which invalidates the voters'
-     * agreements to an election.
+     * Increments the group version and changes nothing else. This cancels a pending master
+     * election, because the voters' agreements apply only to the old version.
      */
     record Reaffirm(GroupName group, long expectedVersion) implements GroupCommand {}
 
@@ -74,10 +74,7 @@ public sealed interface GroupCommand extends ControllerCommand {
     record PermitUnclean(GroupName group, long expectedVersion, NodeId candidate)
             implements GroupCommand {}
 
-    /**
-     * Raises the reserved position limit up to which the master may write; see {@link
-     * PositionLimits}.
-     */
+    /** Raises the log position up to which the master may write; see {@link PositionLimits}. */
     record ExtendPositionLimit(GroupName group, long limit) implements GroupCommand {}
 
     /**

@@ -63,8 +63,8 @@ public record GroupRecord(
         ADOPTING,
         /**
          * No replica is known to have every committed entry. The election waits for the whole
-         * in-sync set, and then elects the replica with the longest log. The new term has a higher
-         * generation number, because entries may have been lost.
+         * in-sync set, and then elects the replica with the longest log. Entries may have been
+         * lost, which the new term indicates with a higher generation number.
          */
         IN_DOUBT,
         /** Every in-sync replica whose data is complete has every committed entry. */
@@ -115,7 +115,10 @@ public record GroupRecord(
                 reservedPositions);
     }
 
-    /** Returns the desired state that is sent to the replicas of a self-electing group. */
+    /**
+     * Returns the group's desired state, which is sent to the replicas if they elect their master
+     * themselves.
+     */
     public GroupWish desiredState() {
         return new GroupWish(
                 desiredMembers(),
@@ -151,7 +154,10 @@ public record GroupRecord(
         return term.equals(strategyEpoch.since());
     }
 
-    /** Returns whether the given incarnation is the one that the replica registered last. */
+    /**
+     * Returns whether the given incarnation id, which identifies one start of a replica, is the one
+     * that the node's replica registered last.
+     */
     public boolean isRegistered(NodeId node, long start) {
         Registration registration = registrations.get(node);
         return registration != null && registration.incarnation() == start;
@@ -167,7 +173,8 @@ public record GroupRecord(
     }
 
     /**
-     * Returns whether a replica may become master if only the reachable replicas compete with it.
+     * Returns whether a replica may become master, comparing its election penalty only with those
+     * of the reachable replicas.
      */
     public boolean isElectable(NodeId node, Set<NodeId> reachable) {
         return hasAllCommitted(node)
@@ -214,7 +221,7 @@ public record GroupRecord(
     }
 
     /**
-     * Returns the next version with different members.
+     * Returns the next version of this record, with the given members.
      *
      * @param newInSync the in-sync replicas that remain members
      */
@@ -323,7 +330,10 @@ public record GroupRecord(
         return next.record();
     }
 
-    /** Returns the next version with different reserved positions. */
+    /**
+     * Returns the next version of this record, with the given log positions reserved for the
+     * master.
+     */
     public GroupRecord withReservedPositions(Reach newReservation) {
         Draft next = new Draft(version + 1);
         next.reservedPositions = newReservation;

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 final class GroupRules {
 
     /**
-     * The result of applying a command. The group is unchanged unless the status is {@link
+     * The result of applying a command. The group is unchanged unless {@code verdict} is {@link
      * Verdict#CONFIRMED}.
      */
     record Result(Verdict verdict, GroupRecord group) {}
@@ -118,8 +118,8 @@ final class GroupRules {
     }
 
     /**
-     * Removes a replica that may have lost entries from the in-sync set. If it was the last one,
-     * the group enters {@link Phase#IN_DOUBT} instead.
+     * Removes a replica from the in-sync set if it may have lost entries. If it is the only in-sync
+     * replica, the group enters {@link Phase#IN_DOUBT} instead.
      */
     private static GroupRecord removeIfIncomplete(
             GroupRecord group, NodeId node, Registration registration) {

@@ -22,7 +22,8 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     public static final KeyValues EMPTY = new KeyValues(0, Map.of(), List.of());
 
     /**
-     * The maximum number of entries. It is small because every state response contains all of them.
+     * The maximum number of entries. It is small because all entries are sent in every response to
+     * a request for the controller's state.
      */
     public static final int VALUES_MAX = 500;
 
@@ -41,7 +42,7 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
     }
 
     /**
-     * The result of applying a command. The content is unchanged unless the status is {@link
+     * The result of applying a command. The entries are unchanged unless {@code verdict} is {@link
      * Verdict#CONFIRMED}.
      */
     public record Result(Verdict verdict, KeyValues keyValues) {}

@@ -37,7 +37,10 @@ public final class PortAllocator {
         return allocateAbove(topology, group, 0);
     }
 
-    /** Returns the next free offset above one that {@link #allocate} has returned. */
+    /**
+     * Returns the next free port offset for a group above {@code previous}, which must be a result
+     * of {@link #allocate}.
+     */
     public static int allocateAbove(Topology topology, GroupName group, int previous) {
         for (int offset = previous + STEP; offset <= OFFSET_MAX; offset += STEP) {
             if (conflict(topology, group, offset).isEmpty()) {
@@ -49,7 +52,10 @@ public final class PortAllocator {
                 "No port above broker.port is free for broker group " + group + "; specify one");
     }
 
-    /** Describes a collision of a group's current port or VIP port, if there is one. */
+    /**
+     * Returns a description of the conflict if a group's current port or VIP channel port is also
+     * used for something else, or empty otherwise.
+     */
     public static Optional<String> conflict(Topology topology, GroupName group) {
         return Optional.ofNullable(topology.groups().get(group))
                 .flatMap(definition -> conflict(topology, group, definition.portOffset()));

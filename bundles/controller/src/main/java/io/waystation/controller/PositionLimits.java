@@ -57,8 +57,8 @@ public final class PositionLimits {
         LogEnd end = master == null ? null : ends.get(master);
         long limit = group.reservedPositions().limit();
         if (end != null && end.position() >= limit) {
-            // A site failover has left an offset gap that moved the log end past the limit, so
-            // compute the new limit from the log end.
+            // A disaster-recovery failover has left a gap in the log positions, which moved the log
+            // end past the limit. Compute the new limit from the log end.
             return new ExtendPositionLimit(group.group(), end.position() + HEADROOM);
         }
         boolean isDue =

@@ -5,14 +5,15 @@ import io.waystation.spi.mastership.ReplicaIdentity;
 import io.waystation.spi.mastership.ReplicaReport;
 
 /**
- * The registration of a replica's latest incarnation.
+ * The controller's record of a replica's latest start. Each start of a replica is called an
+ * incarnation.
  *
  * @param number the group version at which the replica registered
- * @param incarnation identifies the incarnation
- * @param report the identity and log end that the incarnation reported
+ * @param incarnation identifies this start of the replica
+ * @param report the data identity and log end that the replica reported at this start
  * @param trustedIdentity the last seen identity of the data that was in sync; the reported identity
  *     if the replica is not in sync
- * @param mayLackTail whether the tail of that data may have been lost
+ * @param mayLackTail whether that data may have lost its most recent log entries
  */
 public record Registration(
         long number,
@@ -48,14 +49,17 @@ public record Registration(
         return new Registration(newNumber, newIncarnation, newReport, identity, nowLacksTail);
     }
 
-    /** Returns a copy that treats the replica's current data as complete. */
+    /**
+     * Returns a copy of this registration that treats the replica's current data as having lost no
+     * entries.
+     */
     Registration trusted() {
         return of(number, incarnation, report);
     }
 
     /**
-     * Returns whether the replica still has the data directory that was in sync, although its tail
-     * may be lost.
+     * Returns whether the replica still has the data directory with which it was in sync. It may
+     * nevertheless have lost its most recent log entries.
      */
     boolean hasSameData() {
         return report.identity().isSameData(trustedIdentity);

@@ -24,7 +24,10 @@ public record Revision(
         long rolledBackTo,
         Map<String, Change> changes) {
 
-    /** Stands for no revision. It is negative because 0 denotes the initial, empty document. */
+    /**
+     * The revision number that means "no revision". It is negative because 0 denotes the initial,
+     * empty document.
+     */
     public static final long NONE = -1;
 
     /**

@@ -42,8 +42,8 @@ public sealed interface TopologyChange {
     record SetDraining(GroupName group, boolean isDraining) implements TopologyChange {}
 
     /**
-     * Deletes a draining group. The caller must first check the messages that the group still
-     * stores.
+     * Deletes a group that is draining, meaning that it refuses new messages. This change does not
+     * check for messages that the group still stores, so the caller must do that first.
      */
     record DeleteGroup(GroupName group) implements TopologyChange {}
 
@@ -57,7 +57,10 @@ public sealed interface TopologyChange {
     record Decommission(NodeId node, Map<GroupName, NodeId> replacements, @Nullable NodeId voter)
             implements TopologyChange {}
 
-    /** Stops decommissioning a node. Steps that were taken are not undone. */
+    /**
+     * Cancels the decommissioning of a node. Decommissioning steps that are already complete are
+     * not undone.
+     */
     record CancelDecommission(NodeId node) implements TopologyChange {}
 
     /**

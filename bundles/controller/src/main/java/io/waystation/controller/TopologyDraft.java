@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A mutable copy of the state that one topology command can change. Not thread-safe. */
+/**
+ * A mutable copy of the parts of the controller's state that a topology command can change. Not
+ * thread-safe.
+ */
 final class TopologyDraft {
     final ControllerState before;
     final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
@@ -61,7 +64,10 @@ final class TopologyDraft {
         return Objects.requireNonNull(group);
     }
 
-    /** Returns a node that may receive replicas or become a voter. */
+    /**
+     * Returns the node with the given id, after checking that it exists and is not being
+     * decommissioned.
+     */
     NodeInfo activeNode(NodeId id) {
         NodeInfo node = nodes.get(id);
         Check.input(node != null, "There is no node %s; the nodes are %s", id, nodes.keySet());

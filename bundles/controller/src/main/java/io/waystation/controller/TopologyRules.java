@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies topology changes. The rules are deterministic, so every voter gets the same result, and
- * so does a dry run.
+ * Applies topology changes to the controller's state. The rules are deterministic, so all voters
+ * and any dry run compute the same result.
  */
 public final class TopologyRules {
     /** The maximum number of broker groups. */

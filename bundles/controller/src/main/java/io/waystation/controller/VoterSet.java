@@ -18,7 +18,10 @@ import java.util.TreeMap;
  *     disk has also lost the record of its promises, so it rejoins under a new number
  */
 public record VoterSet(long version, Map<NodeId, Integer> members) {
-    /** The empty set that precedes the first one. No lease can be granted under it. */
+    /**
+     * The empty voter set, used until the first voters are recorded. No master lease can be granted
+     * while it is in effect.
+     */
     public static final VoterSet NONE = new VoterSet(0, Map.of());
 
     /**
@@ -45,9 +48,7 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
         return members.keySet();
     }
 
-    /**
-     * Returns whether a node is a voter under this member number, rather than under another one.
-     */
+    /** Returns whether this set contains the node with the given Raft member number. */
     public boolean includes(NodeId node, int number) {
         return members.getOrDefault(node, -1) == number;
     }
@@ -78,7 +79,7 @@ public record VoterSet(long version, Map<NodeId, Integer> members) {
         return next;
     }
 
-    /** Returns whether the given members are a valid successor of this set. */
+    /** Returns whether this voter set may be replaced by the given members in a single change. */
     boolean mayBecome(Map<NodeId, Integer> next) {
         Set<Map.Entry<NodeId, Integer>> common = new HashSet<>(members.entrySet());
         common.retainAll(next.entrySet());

@@ -25,9 +25,10 @@ final class ArrivalNotifier {
     }
 
     /**
-     * Notifies the listener of each queue that received messages in a record.
+     * Notifies the listener of each queue to which the record has added messages.
      *
-     * @param queues the record's queues if already known, or null to read them from the record
+     * @param queues the identifiers of those queues if already known, or null to read them from the
+     *     record
      */
     void notifyQueues(BatchRecord record, long @Nullable [] queues) {
         if (queues != null) {

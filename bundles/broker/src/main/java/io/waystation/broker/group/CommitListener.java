@@ -6,8 +6,8 @@ package io.waystation.broker.group;
  */
 public interface CommitListener {
     /**
-     * Runs a task that completes all commands of one batch. The task must be run before this method
-     * returns; an override can use it to batch the responses.
+     * Runs the task that completes all commands of one batch. An override can wrap the task to send
+     * the client responses together, but must run it before returning.
      */
     default void runResponses(Runnable responses) {
         responses.run();

@@ -234,8 +234,8 @@ public final class GroupEngine {
     }
 
     /**
-     * Returns the log of consumer offset resets, which lets a new master enforce them after a
-     * failover.
+     * Returns the log of consumer offset resets. A new master uses it to enforce those resets after
+     * a failover.
      */
     public ResetLog resets() {
         return resets;
@@ -259,7 +259,8 @@ public final class GroupEngine {
     }
 
     /**
-     * Returns the registry through which features keep retention from deleting parts of the log.
+     * Returns the registry of trim holds. A feature registers a hold to keep retention from
+     * deleting a part of the log that it still needs.
      */
     public TrimHolds trimHolds() {
         return retention.holds();
@@ -286,7 +287,7 @@ public final class GroupEngine {
         return new ReplicaControl(lifecycle, executor);
     }
 
-    /** Returns the gate that decides whether this site may write. */
+    /** Returns the gate that decides whether this disaster-recovery site may write to the group. */
     public SiteGate site() {
         return site;
     }

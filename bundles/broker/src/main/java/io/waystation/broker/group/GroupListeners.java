@@ -8,7 +8,8 @@ import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.group.retention.RetentionListener;
 
 /**
- * The listeners through which a {@link GroupEngine} notifies and queries its host, one per feature.
+ * The listeners through which a {@link GroupEngine} notifies and queries its host, the component
+ * that runs the engine. There is one listener per feature.
  */
 public record GroupListeners(
         RoleListener role,

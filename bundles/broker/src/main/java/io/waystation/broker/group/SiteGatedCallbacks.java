@@ -28,8 +28,8 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
     private final SiteGate gate;
 
     /**
-     * The engine's state, disk check, role listener and failure handler, which the {@link SiteGate}
-     * uses.
+     * The parts of the engine that the {@link SiteGate} uses: the group's state, the check for a
+     * full disk, the role listener and the failure handler.
      */
     record Parts(
             GroupState state,

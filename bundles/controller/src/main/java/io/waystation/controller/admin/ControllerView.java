@@ -6,7 +6,7 @@ import io.waystation.spi.NodeId;
 import java.util.List;
 
 /**
- * A snapshot of the controller for operators.
+ * A snapshot of the controller's state and of the replicas' status, for operators.
  *
  * @param leader the controller leader, which supplied the snapshot
  * @param replicas the replicas that the leader can currently reach

@@ -31,8 +31,9 @@ public record LastReplicaReport(
     }
 
     /**
-     * Merges the reports of several voters. A replica's limit is unknown unless a majority has
-     * reported it, because another voter may have received a higher one.
+     * Merges the replica reports of several voters. A replica's {@link #limit} counts as unknown
+     * unless a majority of the voters has reported it, because another voter may have received a
+     * higher value.
      */
     public static List<LastReplicaReport> ofMajority(
             List<List<LastReplicaReport>> voters, int majority) {

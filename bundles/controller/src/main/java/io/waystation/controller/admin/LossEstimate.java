@@ -29,9 +29,9 @@ public record LossEstimate(long bytesReported, long bytesMax) {
             List<LastReplicaReport> lastReports,
             ReplicaView candidate,
             long committed) {
-        // If the candidate missed an unclean election, its log may contain entries that this
-        // election discarded. Its committed position is then unreliable, so the estimate starts
-        // from 0.
+        // If the candidate missed an earlier unclean election, its log may contain entries that
+        // were discarded then. Its committed position is unreliable in that case, so the estimate
+        // starts from position 0.
         boolean isCurrentGeneration =
                 candidate.end().term().generation() >= group.term().generation();
         long common = isCurrentGeneration ? committed : 0;

@@ -12,16 +12,16 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface MetadataListener {
 
     /**
-     * Applies the latest snapshot. It is called after each response of the controller leader, even
-     * if nothing has changed, so it must be idempotent and cheap in that case. Versions never
-     * decrease, but a slow listener skips some. If it throws, it is called again after the next
-     * poll, with or without a leader.
+     * Applies the latest snapshot of the controller's state. It is called after each response of
+     * the controller leader, even if nothing has changed, so it must be idempotent and cheap in
+     * that case. Snapshot versions never decrease, but a slow listener skips some. If this method
+     * throws, it is called again after the next poll, even if no leader responds to that poll.
      */
     void onSnapshot(MetadataSnapshot snapshot);
 
     /**
-     * Reports that no leader has responded for longer than an ordinary election takes. It is
-     * repeated until one responds.
+     * Called when no controller leader has responded for longer than an ordinary leader election
+     * takes. The call is repeated until a leader responds.
      */
     default void onNoLeader() {}
 }

@@ -34,8 +34,8 @@ public final class ElectionPlanner {
     public record Submit(GroupCommand command) implements Step {}
 
     /**
-     * The leader should propose this command only after a delay, because a more desirable master is
-     * currently unreachable and may return.
+     * The leader should propose this election command only after a delay, because a better
+     * candidate for master is currently unreachable and may return.
      */
     public record SubmitLater(GroupCommand command) implements Step {}
 

@@ -38,8 +38,9 @@ import java.util.stream.Stream;
  */
 public final class RecoveryWait {
     /**
-     * The maximum delay of an election, as a multiple of the configured wait. This longer delay
-     * applies if the voter quorum depends on a node whose replica has not reported yet.
+     * The maximum delay of an election, as a multiple of the configured wait for missing replicas.
+     * This longer delay applies if a majority of the voters cannot be formed without a node whose
+     * replica has not reported yet.
      */
     static final int OPENING_FACTOR = 10;
 
@@ -67,9 +68,10 @@ public final class RecoveryWait {
     public record Reports(Map<NodeId, Long> unverifiedSinceNs, Set<NodeId> unavailable) {}
 
     /**
-     * Creates the wait for one controller leader.
+     * Creates an instance for use by one controller leader.
      *
-     * @param waitNs how long to wait for missing in-sync replicas after the last one has reported
+     * @param waitNs how long to delay an election for missing in-sync replicas, counted from the
+     *     most recent return of an in-sync replica
      * @param wallMs supplies the time in milliseconds since the epoch
      */
     public RecoveryWait(long waitNs, LongSupplier wallMs) {
@@ -106,8 +108,9 @@ public final class RecoveryWait {
     }
 
     /**
-     * Returns the log ends without those of unverified replicas whose log is shorter than the
-     * longest in-sync log. Such a replica must not be elected, even if it is on a preferred node.
+     * Returns the log ends of the replicas that may be elected. It omits each replica that has not
+     * caught up since its restart and whose log is shorter than the longest in-sync log. Such a
+     * replica must not be elected, even if it is on a preferred node.
      */
     private static Map<NodeId, LogEnd> withoutStaleLogs(
             GroupRecord group, Map<NodeId, LogEnd> ends, Reports reports) {
@@ -127,8 +130,9 @@ public final class RecoveryWait {
     }
 
     /**
-     * Returns whether the election is clean, but all reachable in-sync replicas have restarted and
-     * have not caught up with a master since.
+     * Returns whether the election relies only on restarted replicas. That is the case if the
+     * candidate is recorded as having all committed entries, but no reachable in-sync replica has
+     * caught up with a master since its restart.
      */
     private static boolean isUnverified(GroupRecord group, Elect elect, Reports reports) {
         return group.hasAllCommitted(elect.candidate())

@@ -15,8 +15,8 @@ public final class AsyncAckLimit {
     private static final long BYTES_MIN = 1 << 20;
 
     /**
-     * The distance of the limit from the log end, as a multiple of the bytes written since the last
-     * heartbeat.
+     * Determines how far beyond the log end the acknowledgement limit is set, as a multiple of the
+     * bytes written since the last heartbeat.
      */
     private static final int LOOKAHEAD_FACTOR = 8;
 
@@ -38,8 +38,8 @@ public final class AsyncAckLimit {
     }
 
     /**
-     * Returns whether the log end is so close to the limit that the master should request a higher
-     * one.
+     * Returns whether the log end is so close to the acknowledgement limit that the master should
+     * request a higher limit.
      */
     public static boolean isNearLimit(long limit, long end) {
         return limit - end < BYTES_MIN / 2;

@@ -27,10 +27,10 @@ public final class VoterPromises {
     private final Map<GroupName, Long> agreed;
 
     /**
-     * Creates the promises of a voter that has just started.
+     * Creates the lease promise state of a voter that has just started.
      *
-     * @param startedNs when this incarnation of the voter started
-     * @param agreed the result of {@link #agreed} in the previous incarnation
+     * @param startedNs when the voter started
+     * @param agreed the result of {@link #agreed} before the voter restarted
      */
     public VoterPromises(LeaseTimes times, long startedNs, Map<GroupName, Long> agreed) {
         this.times = times;
@@ -56,8 +56,8 @@ public final class VoterPromises {
     }
 
     /**
-     * Gives a newly elected master a lease promise, so that it is not replaced before its first
-     * heartbeat can arrive.
+     * Makes this voter refuse elections in the group for the duration of a lease promise. This
+     * keeps a newly elected master from being replaced before its first heartbeat can arrive.
      */
     public void onMasterElected(GroupName group, long nowNs) {
         untilNs.merge(group, nowNs + times.promiseNs(), Math::max);

@@ -47,7 +47,10 @@ final class LatestSnapshot {
         return status;
     }
 
-    /** Numbers a request. Call it before the request is sent. */
+    /**
+     * Returns the sequence number for the next state request to the controller leader. Call it
+     * before the request is sent.
+     */
     synchronized long nextRequest() {
         return ++lastRequest;
     }

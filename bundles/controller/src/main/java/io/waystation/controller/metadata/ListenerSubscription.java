@@ -45,7 +45,7 @@ final class ListenerSubscription implements MetadataSource.Subscription {
         this.loader = loader;
     }
 
-    /** Starts a delivery without waiting for it. */
+    /** Schedules the delivery of the latest snapshot to the listener, without waiting for it. */
     void schedule(Executor threads) {
         if (isScheduled.compareAndSet(false, true)) {
             threads.execute(this::deliverOrLog);

@@ -27,7 +27,10 @@ public final class MetadataLoader implements MetadataSource, AutoCloseable {
     /** The pause between polls, which limits how long a change on another node takes to arrive. */
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Timeout for a response. It exceeds the request's own deadline. */
+    /**
+     * How long to wait for the controller leader's response to a state request. It is longer than
+     * the request's own timeout.
+     */
     private static final long TIMEOUT_S = 12;
 
     private static final long STALE_RETRY_MS = 100;
@@ -75,7 +78,10 @@ public final class MetadataLoader implements MetadataSource, AutoCloseable {
         poll().whenComplete((_, _) -> timer.schedule(POLL_INTERVAL_NS, this::pollRepeatedly));
     }
 
-    /** Polls once. The stage completes when the deliveries have been started. */
+    /**
+     * Requests the controller's state once. The stage completes when the deliveries to the
+     * listeners have been started.
+     */
     CompletionStage<?> poll() {
         long request = latest.nextRequest();
         return leader.get()
@@ -92,7 +98,10 @@ public final class MetadataLoader implements MetadataSource, AutoCloseable {
                         timer::execute);
     }
 
-    /** Blocks until the snapshot comes from a request that was sent after this call began. */
+    /**
+     * Fetches the controller's state, and blocks until the latest snapshot is the response to a
+     * request that was sent after this call began.
+     */
     void fetchNow() {
         long first = latest.nextRequest();
         long request = first;

@@ -74,11 +74,13 @@ final class ControllerDatabase implements AutoCloseable {
     private static final String TOPOLOGY = "topology";
     private static final String GROUP_PREFIX = "broker_group/";
 
-    // The checksums of the state rows are confined to the thread that uses the state connection.
+    // The checksums of the rows that hold the controller state. Confined to the thread that uses
+    // the state connection.
     private final RowChecksums checksums = new RowChecksums();
 
-    // An in-memory copy of the stored agreements. Their checksum is computed from this copy, not
-    // from the table, so that a row that is corrupted on disk never gets a valid checksum.
+    // An in-memory copy of this voter's stored agreements to elections. Their checksum is computed
+    // from this copy, not from the table, so that a row that is corrupted on disk never gets a
+    // valid checksum.
     private final Map<GroupName, Long> agreed = new TreeMap<>();
 
     private final Connection state;

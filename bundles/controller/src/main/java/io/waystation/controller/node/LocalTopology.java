@@ -96,7 +96,10 @@ public final class LocalTopology implements ClusterTopology {
         return seeds;
     }
 
-    /** Replaces the copy. It takes effect even if it cannot be stored, as on a full disk. */
+    /**
+     * Replaces this node's copy of the topology. The new topology takes effect even if it cannot be
+     * written to the file, for example because the disk is full.
+     */
     synchronized void update(Topology next) throws IOException {
         try {
             if (!next.equals(stored)) {

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Derives what a node reports to the controller from its settings. */
+/**
+ * Derives from a node's settings the description with which the node registers at the controller.
+ */
 record NodeDescription(Map<String, Object> settings) {
     NodeInfo node(String version) {
         List<String> roles = list("node.roles");
@@ -32,8 +34,8 @@ record NodeDescription(Map<String, Object> settings) {
     }
 
     /**
-     * Returns the groups of {@code broker.groups} without their members, which the controller
-     * already has.
+     * Returns the definitions of the groups listed in the {@code broker.groups} setting. Their
+     * members are omitted, because the controller already has them.
      */
     List<GroupDefinition> seeds(NodeInfo node) {
         List<GroupDefinition> seeds = new ArrayList<>();

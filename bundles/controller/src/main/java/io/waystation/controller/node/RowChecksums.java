@@ -27,7 +27,10 @@ final class RowChecksums {
         byRow.clear();
     }
 
-    /** Returns the checksum of all rows and the log index at which they are valid. */
+    /**
+     * Returns one checksum that covers both the rows and the Raft log index at which they are
+     * valid.
+     */
     long total(long index) {
         return checksum(index, byRow);
     }

@@ -56,7 +56,7 @@ record SnapshotFiles(Path directory) {
     }
 
     /**
-     * Reads the state.
+     * Reads the controller state from this snapshot.
      *
      * @throws VoterDamagedException if the checksum does not match
      */

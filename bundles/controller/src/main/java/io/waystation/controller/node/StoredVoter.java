@@ -69,7 +69,10 @@ final class StoredVoter {
         return index;
     }
 
-    /** Returns a warning for each damaged part. */
+    /**
+     * Returns a warning for each of the voter's database, snapshot and log that was found to be
+     * damaged.
+     */
     List<String> warnings() {
         return warnings;
     }
@@ -94,7 +97,10 @@ final class StoredVoter {
         }
     }
 
-    /** Applies uncommitted commands too: the lost voters may have committed them. */
+    /**
+     * Applies the remaining commands in the Raft log. This includes those not known to be
+     * committed, because the lost voters may have committed them.
+     */
     private void replay(MessageLog log) {
         while (index < log.bounds().lastIndex()) {
             LogFrame frame = log.read(index + 1);

@@ -58,8 +58,9 @@ final class TopologySync implements MetadataListener {
         Topology copy = local.current();
         if (copy.clusterId().equals(cluster.value())
                 && copy.revision() > state.topology().revision()) {
-            // The local copy is newer, so the controller may have lost data. If the snapshot was
-            // only a stale one from a deposed leader, the restore has no effect.
+            // This node's copy of the topology is newer than the controller's, so the controller
+            // may have lost data. If the snapshot was merely a stale one from a deposed leader, the
+            // restore has no effect.
             submit(new TopologyChange.Restore(copy));
             return;
         }

@@ -79,10 +79,11 @@ final class VoterDigests implements ChannelListener, AutoCloseable {
     }
 
     /**
-     * The result of a comparison.
+     * The result of comparing this voter's state digest with those of the other voters.
      *
-     * @param differing the voters that have another state at the same index
-     * @param isOutvoted whether a majority of all voters agrees on one other state
+     * @param differing the voters that have a different state at the same log index
+     * @param isOutvoted whether a majority of all voters agrees on one state that differs from this
+     *     voter's
      */
     record Comparison(Set<NodeId> differing, boolean isOutvoted) {}
 

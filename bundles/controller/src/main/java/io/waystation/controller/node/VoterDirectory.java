@@ -23,7 +23,10 @@ record VoterDirectory(Path path) {
      */
     private static final int KEPT_MAX = 10;
 
-    /** The free space below which a failure is attributed to a full disk rather than to damage. */
+    /**
+     * The free disk space below which a voter failure is attributed to a full disk rather than to
+     * damaged files.
+     */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
     Path raft() {
@@ -78,7 +81,10 @@ record VoterDirectory(Path path) {
         return path.toFile().getUsableSpace() >= FREE_BYTES_MIN;
     }
 
-    /** Renames the closed directory to {@code controller.CAUSE-N}, and returns that path. */
+    /**
+     * Renames the voter's directory to {@code controller.CAUSE-N}, and returns the new path. The
+     * voter's files must be closed.
+     */
     Path setAside(String cause) throws IOException {
         String prefix = path.getFileName() + "." + cause + "-";
         int number;

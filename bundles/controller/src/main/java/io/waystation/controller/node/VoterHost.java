@@ -33,8 +33,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * One running incarnation of a voter. It owns the voter's thread, its database and its member of
- * the controller's Raft group.
+ * A running controller voter, from its start until it is closed. It owns the voter's thread, its
+ * database and its member of the controller's Raft group.
  */
 final class VoterHost implements VoterPorts, Membership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterHost.class);
@@ -130,7 +130,7 @@ final class VoterHost implements VoterPorts, Membership, AutoCloseable {
         return machine.failure();
     }
 
-    /** Returns the current state and its index. Thread-safe. */
+    /** Returns the applied controller state and the log index of its last command. Thread-safe. */
     Snapshot applied() {
         return machine.applied();
     }

@@ -52,15 +52,19 @@ final class VoterLifecycle implements AutoCloseable {
     private static final long ANNOUNCE_INTERVAL_NS = 200_000_000;
 
     /**
-     * The number of consecutive membership requests that must exclude this node before its voter
-     * stops. One is not enough, because a deposed leader may continue for a second.
+     * The number of consecutive membership requests from the leader that must exclude this node
+     * before its voter stops. One is not enough, because a deposed leader may keep sending requests
+     * for a second.
      */
     private static final int EXCLUSIONS_MIN = 4;
 
     private static final long RECOVERY_NS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long RECOVERY_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** The minimum free space for reopening a failed voter, which would otherwise fail again. */
+    /**
+     * The minimum free disk space required to reopen a failed voter. With less, the voter would
+     * fail again.
+     */
     private static final long RECOVERY_FREE_BYTES = 256 << 10;
 
     /**
@@ -163,9 +167,9 @@ final class VoterLifecycle implements AutoCloseable {
     }
 
     /**
-     * Reopens a voter that has failed, typically on a full disk. To the other voters this is a
-     * restart of the node: it resumes from what is durable, and waits for its earlier promises to
-     * expire.
+     * Reopens a voter that has failed, typically on a full disk. To the other voters this looks
+     * like a restart of the node. The voter resumes from its durable state, and waits for its
+     * earlier lease promises to expire.
      */
     private void recover() {
         VoterHost host = voter;

@@ -47,7 +47,7 @@ final class VoterMachine implements RaftStateMachine {
         return applied.state();
     }
 
-    /** Returns the state together with its index. */
+    /** Returns the applied controller state and the log index of its last command. */
     Snapshot applied() {
         return applied;
     }

@@ -110,8 +110,8 @@ final class AdminClient implements MastershipAdmin {
     }
 
     /**
-     * Handles a voter's state response. The request completes only with the leader's response,
-     * because a follower's state may be stale.
+     * Handles a voter's response to a state request. The request completes only once the leader has
+     * responded, because a follower's state may be stale.
      */
     void onStateResponse(NodeId voter, StateResponse response) {
         PendingRequest request = inFlight.get(response.number());

@@ -45,8 +45,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The work of the controller leader: it elects masters, registers replicas, validates requests and
- * proposes the commands that are due. A voter creates a new instance each time it becomes the Raft
+ * Performs the duties of the controller leader: it elects masters, registers replicas, validates
+ * requests and proposes commands. A voter creates a new instance each time it becomes the Raft
  * leader. Not thread-safe.
  */
 final class ControllerLeader {
@@ -124,8 +124,8 @@ final class ControllerLeader {
     }
 
     /**
-     * Creates the groups that the node settings seed, and reconciles each group's members with the
-     * configuration document.
+     * Creates the initial groups listed in the node settings, and reconciles each group's members
+     * with the configuration document.
      */
     private void configure() {
         options.groups()
@@ -161,7 +161,7 @@ final class ControllerLeader {
         }
     }
 
-    /** Updates the state after commands have been applied. */
+    /** Updates this leader's copy of the controller state after commands have been applied. */
     void applied(ControllerState now) {
         state = now;
     }
@@ -331,8 +331,8 @@ final class ControllerLeader {
     }
 
     /**
-     * Requests a hand-over if the master's node is drained or being removed and a more desirable
-     * replica is electable.
+     * Requests a mastership hand-over if the master's node is drained or being removed, and a
+     * replica with a lower election penalty is electable.
      */
     private void handOverIfUndesirable(GroupRecord group) {
         NodeId master = group.master();

@@ -40,7 +40,8 @@ final class ElectionObserver {
     }
 
     /**
-     * Records that a master has requested a hand-over. Retries of the request keep the first time.
+     * Records the time at which a master requested a hand-over. A retry of the request does not
+     * change the recorded time.
      */
     void onHandOverRequested(GroupName group, long version) {
         long now = wallMs.getAsLong();

@@ -83,8 +83,8 @@ final class GroupMembers {
     }
 
     /**
-     * Returns whether the members may change. An in-sync replica is removed only while all
-     * remaining in-sync replicas are reachable.
+     * Returns whether a group's members may be changed to the desired ones now. An in-sync replica
+     * is removed only while all remaining in-sync replicas are reachable.
      */
     private boolean mayBecome(GroupRecord group, List<NodeId> desired) {
         return desired.containsAll(group.inSync())
@@ -128,8 +128,8 @@ final class GroupMembers {
     }
 
     /**
-     * Returns whether a group was created at run time. Such a group is in no settings file, so even
-     * its first members must be notified.
+     * Returns whether a group was created at run time. No node's settings list such a group, so
+     * even its initial members must be notified of their membership.
      */
     private static boolean isCreated(GroupRecord group, Topology topology) {
         GroupDefinition definition = topology.groups().get(group.group());

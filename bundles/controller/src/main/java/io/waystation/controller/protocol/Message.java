@@ -104,7 +104,10 @@ public sealed interface Message {
      */
     record CommandRequest(ControllerCommand command, boolean isForwarded) implements ToVoter {}
 
-    /** The leader's acknowledgement that an election report has been committed. */
+    /**
+     * The controller leader's acknowledgement that a node's report for the election history has
+     * been committed.
+     */
     record ElectionRecorded(RecordElection note) implements ToNode {}
 
     /**

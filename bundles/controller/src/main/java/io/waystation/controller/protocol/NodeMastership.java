@@ -102,8 +102,8 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     }
 
     /**
-     * Returns a placeholder set with version 0. Voters confirm no heartbeat that carries this
-     * version, and respond with the current set instead.
+     * Returns a placeholder voter set with version 0. Voters confirm no heartbeat that carries this
+     * version, and respond with the current voter set instead.
      */
     private static VoterSet initialVoterSet(List<NodeId> voters) {
         return new VoterSet(

@@ -41,14 +41,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The controller client of one incarnation of a local replica. The lease is guarded by a lock; all
- * other non-volatile state is confined to the node's executor.
+ * The controller client of a local replica. Each start of the replica (incarnation) has its own
+ * instance. The master lease is guarded by a lock; all other non-volatile state is confined to the
+ * node's executor.
  */
 final class ReplicaMastership implements Mastership {
     /** How long a hand-over may take before this replica resumes as master. */
     private static final long HAND_OVER_NS = 2_000_000_000;
 
-    /** How long writes wait for a hand-over. This is well below the clients' send timeout. */
+    /**
+     * The maximum time for which writes are paused during a mastership hand-over. This is well
+     * below the clients' send timeout.
+     */
     private static final long WRITE_PAUSE_NS = 1_000_000_000;
 
     /** The options that the broker applies under every replication strategy. */
@@ -62,7 +66,10 @@ final class ReplicaMastership implements Mastership {
     private @Nullable GroupDecision latest;
     private @Nullable PendingCommand pending;
 
-    /** The replica's effective options. */
+    /**
+     * The replica's effective group options: the node's settings, overridden by the configuration
+     * document.
+     */
     private Map<String, String> options;
 
     /** The replica's callbacks if its group is self-electing, otherwise null. */
@@ -89,9 +96,9 @@ final class ReplicaMastership implements Mastership {
     private boolean hasLeft;
 
     /**
-     * The fixed properties of a replica's incarnation.
+     * The properties of a replica that are fixed for one start (incarnation).
      *
-     * @param id a random id that distinguishes this incarnation from others
+     * @param id a random id that distinguishes this start of the replica from others
      */
     record Incarnation(
             GroupName group,
@@ -404,8 +411,8 @@ final class ReplicaMastership implements Mastership {
     }
 
     /**
-     * Creates, keeps or drops the lease according to a decision, and returns whether a new lease
-     * needs confirmation.
+     * Creates, keeps or drops the master lease according to the controller's decision. Returns
+     * whether there is a new lease that the voters must confirm.
      */
     private boolean updateLease(GroupDecision decision) {
         synchronized (leaseLock) {

@@ -131,8 +131,8 @@ final class ReplicaTracker {
     }
 
     /**
-     * Returns the latest heartbeat of each connected replica that has reported recently in its
-     * registered incarnation.
+     * Returns the latest heartbeat of each reachable replica. A replica is reachable if it is
+     * connected, has sent a heartbeat recently, and has registered since its last start.
      */
     private Map<NodeId, ReplicaHeartbeat> reachable(GroupRecord group, long nowNs) {
         Map<NodeId, ReplicaHeartbeat> reachable = new TreeMap<>();

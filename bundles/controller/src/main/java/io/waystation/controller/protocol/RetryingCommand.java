@@ -21,8 +21,9 @@ final class RetryingCommand<T> {
     private static final long RETRY_INTERVAL_NS = 200_000_000;
 
     /**
-     * The time after which retries stop. Together with the final poll, which takes at most three
-     * seconds, it stays below the documented limit of ten seconds.
+     * The time after which the command is no longer resent. The final poll of the controller's
+     * state takes at most three more seconds, so the operation stays below its documented limit of
+     * ten seconds.
      */
     private static final long TIMEOUT_NS = 3_500_000_000L;
 

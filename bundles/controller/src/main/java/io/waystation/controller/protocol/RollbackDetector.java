@@ -22,15 +22,19 @@ import java.util.Set;
  */
 final class RollbackDetector {
     /**
-     * How long a replica must stay ahead before the leader acts. A replica can receive a decision
-     * from another voter just before the leader applies it.
+     * How long a replica must report a later decision than the leader has before the leader treats
+     * this as a rollback. A brief lead is normal, because a replica can receive a decision from
+     * another voter just before the leader applies it.
      */
     private static final long GRACE_PERIOD_NS = 1_000_000_000;
 
     private final Map<GroupName, Long> behindSinceNs = new HashMap<>();
     private final Set<GroupName> staleTerms = new HashSet<>();
 
-    /** Returns the command that raises the group's version, or null if none is due. */
+    /**
+     * Returns the command that raises the group's version towards that of its replicas, or null if
+     * no such command is needed now.
+     */
     @Nullable Reaffirm check(GroupRecord group, List<ReplicaView> replicas, long nowNs) {
         staleTerms.remove(group.group());
         if (replicas.stream().noneMatch(replica -> isAhead(group, replica))) {

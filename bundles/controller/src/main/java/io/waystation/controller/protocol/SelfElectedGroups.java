@@ -53,7 +53,8 @@ final class SelfElectedGroups {
     List<ReplicaView> replicas(GroupName group, long nowNs) {
         Map<NodeId, Report> recent = new TreeMap<>(reports.getOrDefault(group, Map.of()));
         recent.keySet().removeIf(node -> !isReachable(group, node, nowNs));
-        // Only a master reports the members.
+        // Only a master reports the group's members, so a non-empty list shows that the group has a
+        // master.
         boolean hasMaster =
                 recent.values().stream().anyMatch(each -> !each.request.members().isEmpty());
         List<ReplicaView> views = new ArrayList<>();

@@ -61,7 +61,8 @@ final class VoteTally {
     }
 
     /**
-     * Returns whether the pause since the last proposal has elapsed, and if so starts a new pause.
+     * Returns whether {@code pauseNs} has elapsed since the last proposal. If so, records the
+     * current time as that of a new proposal.
      */
     boolean trySubmit(long nowNs, long pauseNs) {
         boolean isAllowed = nowNs - submittedNs > pauseNs;
@@ -72,8 +73,8 @@ final class VoteTally {
     }
 
     /**
-     * Returns whether the delay has elapsed after which a replica on a node that is drained or
-     * being removed may be elected. The first call starts the timer.
+     * Returns whether the election has waited long enough to fall back to a replica on a node that
+     * is drained or being removed. The first call starts the timer.
      */
     boolean isFallbackDue(long nowNs, long delayNs) {
         if (fallbackSinceNs == NEVER_NS) {
@@ -83,8 +84,8 @@ final class VoteTally {
     }
 
     /**
-     * Returns whether a vote request may be sent, and if so records it. An identical request is
-     * repeated only after the pause.
+     * Returns whether a vote request may be sent now, and if so records it as sent. An identical
+     * request is repeated only after {@code pauseNs}.
      */
     boolean tryRequestVotes(long versionToEnd, long nowNs, long pauseNs) {
         boolean isAllowed = versionToEnd != requestedVersion || nowNs - requestedNs >= pauseNs;

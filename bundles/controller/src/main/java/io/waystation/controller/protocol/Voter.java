@@ -52,7 +52,10 @@ public final class Voter {
     private final ReplicaTracker replicaTracker = new ReplicaTracker();
     private ControllerState state;
 
-    /** The leader role, or null while this voter is not the leader. */
+    /**
+     * The component that performs the controller leader's duties, or null while this voter is not
+     * the leader.
+     */
     private @Nullable ControllerLeader leaderRole;
 
     /**
@@ -167,8 +170,8 @@ public final class Voter {
     }
 
     /**
-     * Updates the state after commands have been applied, and immediately notifies the affected
-     * replicas.
+     * Updates this voter's copy of the controller state after commands have been applied, and
+     * immediately notifies the affected replicas.
      */
     public void applied(ControllerState now) {
         ControllerState before = state;
@@ -298,8 +301,8 @@ public final class Voter {
     }
 
     /**
-     * Passes a command to the leader role, or forwards it at most once to the leader, which alone
-     * can validate it.
+     * Handles a command request if this voter is the leader, and otherwise forwards it to the
+     * leader. Only the leader can validate a command. A request is forwarded at most once.
      */
     private void onCommandRequest(NodeId from, CommandRequest request) {
         NodeId leader = ports.leader();

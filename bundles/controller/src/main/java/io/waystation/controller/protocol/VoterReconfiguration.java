@@ -59,7 +59,10 @@ final class VoterReconfiguration {
         this.sinceNs = ports.nowNs();
     }
 
-    /** Adopts the applied voter set, which must already be durable. */
+    /**
+     * Switches to the voter set in the applied controller state. The set must already be stored
+     * durably.
+     */
     void applied(VoterSet voters) {
         if (voters.version() != current.version()) {
             current = voters;
@@ -94,7 +97,10 @@ final class VoterReconfiguration {
 
     // --- Leader only
 
-    /** Resets the leader state when this voter gains or loses the leadership. */
+    /**
+     * Clears the membership responses and timers that only the leader uses. Called when this voter
+     * gains or loses the leadership.
+     */
     void reset() {
         responses.clear();
         polledNs = null;

@@ -49,8 +49,8 @@ public record RecoveryRules(
     private static final String ASYNC = "async";
 
     /**
-     * An assumed upper bound on the strategy changes and unclean elections that the surviving voter
-     * has missed.
+     * An assumed upper bound on the number of strategy changes and unclean elections that the
+     * surviving voter has missed. The term's generation number is raised by this amount.
      */
     private static final int GENERATION_GAP = 16;
 
@@ -74,9 +74,9 @@ public record RecoveryRules(
     }
 
     /**
-     * Returns the new state.
+     * Returns the controller state with which the surviving voter continues.
      *
-     * @param member this node's new number in the voters' Raft group
+     * @param member this node's new member number in the controller's Raft group
      */
     public ControllerState state(int member, long timeMs) {
         long recovery = Math.max(before.voters().recovery() + 1, timeMs / 1_000);
@@ -143,8 +143,8 @@ public record RecoveryRules(
 
     /**
      * Creates the group's next strategy epoch. The epoch's start has a term but no log index, so a
-     * returning replica moves everything that it truncates to the quarantine. The epoch's first
-     * master keeps its entire log if that log ends in this term or a later one.
+     * replica that returns later quarantines every entry that it truncates. The epoch's first
+     * master keeps its entire log if that log ends in the start's term or a later one.
      */
     private Era nextEpoch(GroupRecord group) {
         Term last =
@@ -204,7 +204,7 @@ public record RecoveryRules(
                 && log(group).term().compareTo(termOfLastMaster(group)) >= 0;
     }
 
-    /** Describes the outcome for each group. */
+    /** Returns a description of what the recovery does to each broker group. */
     public List<GroupPlan> plans() {
         return before.groups().values().stream()
                 .map(

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests the limits on a master's writes, and the loss estimate that they allow after the master
- * fails.
+ * Tests the limits on how far a master may write, and the data loss that is estimated from those
+ * limits after the master fails.
  */
 class LossEstimateTest {
     private static final long UNKNOWN = Long.MAX_VALUE;

@@ -41,8 +41,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests that a voter's agreement to an election survives its restart, because the master may have
- * been replaced by then.
+ * Tests that a voter's agreement to an election survives a restart of the voter. It must, because a
+ * new master may have been elected in the meantime.
  */
 @SuppressWarnings("NullAway.Init") // JUnit injects the directory.
 class AgreementTest {

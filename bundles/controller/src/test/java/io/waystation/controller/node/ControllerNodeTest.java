@@ -99,7 +99,7 @@ class ControllerNodeTest {
         long startNs = System.nanoTime();
         nodes.kill(master);
         NodeId next = nodes.awaitMaster(2);
-        // The duration is logged but not asserted, because the machine may be under load.
+        // The failover time is logged but not asserted, because the machine may be under load.
         long tookMs = (System.nanoTime() - startNs) / 1_000_000;
         LOG.info("{} is master {} ms after {} died", next, tookMs, master);
         assertNotEquals(master, next);
@@ -318,8 +318,8 @@ class ControllerNodeTest {
         NodeId n1 = ids.get(0);
         NodeId n2 = ids.get(1);
         NodeId n3 = ids.get(2);
-        // The lease is short because each voter change waits until the previous set's promises have
-        // expired.
+        // The lease is short because each change of the voters waits until the previous voter set's
+        // lease promises have expired.
         start(LeaseTimes.ofMs(1_000, 100, 100), List.of(n1));
         assertEquals(Set.of(n1), nodes.view().state().voters().nodes());
         int oldNumber = memberOf(n3, nodes.setVoters(n1, n2, n3));

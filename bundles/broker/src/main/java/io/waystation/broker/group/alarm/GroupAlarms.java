@@ -22,7 +22,10 @@ import java.util.stream.Stream;
  * cleared. Thread-safe.
  */
 public final class GroupAlarms implements ReplicaAlarms {
-    /** Maximum number of active alarms of one kind in a scope; further ones are not listed. */
+    /**
+     * Maximum number of active alarms of one kind in a {@link Scope}. Further alarms of that kind
+     * are not listed.
+     */
     static final int SUBJECTS_MAX = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAlarms.class);
@@ -65,7 +68,10 @@ public final class GroupAlarms implements ReplicaAlarms {
 
     private record Raised(ReplicaAlarm alarm, long atNs, long durationNs) {}
 
-    /** Alarms with a common lifetime. Thread-safe. */
+    /**
+     * A set of alarms that are cleared together, for example when this node stops being master.
+     * Thread-safe.
+     */
     public final class Scope implements ReplicaAlarms {
         private final Map<String, Raised> raised = new ConcurrentSkipListMap<>();
 
@@ -95,7 +101,7 @@ public final class GroupAlarms implements ReplicaAlarms {
             }
         }
 
-        /** Makes the given alarms the only active ones of their kind. */
+        /** Replaces this scope's active alarms of the given kind with the given alarms. */
         public void replace(String kind, List<ReplicaAlarm> alarms) {
             Set<String> keys = alarms.stream().map(ReplicaAlarm::key).collect(Collectors.toSet());
             clearIf(entry -> entry.alarm.kind().equals(kind) && !keys.contains(entry.alarm.key()));

@@ -33,7 +33,10 @@ import java.util.function.Consumer;
 public final class BatchPipeline {
     private static final int BUILDER_BYTES = 256 << 10;
 
-    /** The open batch is sealed before it grows beyond this; a single command may be larger. */
+    /**
+     * Maximum batch size in bytes. The open batch is sealed before it would exceed this size, but a
+     * single command may be larger.
+     */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
     private static final int EMPTY_LENGTH = BatchRecord.HEADER_LENGTH;
@@ -41,9 +44,9 @@ public final class BatchPipeline {
     private static final int UNCOMMITTED_BATCHES_MAX = 1024;
 
     /**
-     * Limit on the uncommitted batches whose callers still await a response. At this limit, an open
-     * batch smaller than {@link #SMALL_BYTES} keeps collecting entries until one of those batches
-     * completes.
+     * Maximum number of uncommitted batches whose callers still await a response. At this limit, an
+     * open batch smaller than {@link #SMALL_BYTES} is not proposed. It keeps collecting entries
+     * until one of the uncommitted batches completes.
      */
     private static final int SMALL_BATCHES_MAX = 2;
 
@@ -109,7 +112,7 @@ public final class BatchPipeline {
             this.waitingCompletions = waitingCompletions;
         }
 
-        /** Completes all remaining completions of this batch. */
+        /** Reports the commit to all commands of this batch that are still waiting. */
         void commit() {
             for (int i = 0; i < waitingCompletions.size(); i++) {
                 waitingCompletions.get(i).committed();
@@ -274,8 +277,9 @@ public final class BatchPipeline {
     }
 
     /**
-     * Returns whether the replica accepted the most recent proposal. If so, an entry that no caller
-     * waits for is likely to reach the log.
+     * Returns whether the replica accepted the most recently proposed batch. If it did, the next
+     * entry is likely to reach the log too, which matters to callers that do not wait for the
+     * commit.
      */
     public boolean isLastProposalAccepted() {
         return isLastProposalAccepted;

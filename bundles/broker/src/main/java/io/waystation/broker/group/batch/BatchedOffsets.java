@@ -51,7 +51,7 @@ public final class BatchedOffsets {
         return changed.getOrDefault(group, Map.of()).keySet();
     }
 
-    /** Returns the current length of the entry body in bytes. */
+    /** Returns the body length in bytes of the log entry that {@link #write} would create now. */
     int length() {
         return length;
     }

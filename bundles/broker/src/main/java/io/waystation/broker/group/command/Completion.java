@@ -8,8 +8,9 @@ package io.waystation.broker.group.command;
 public interface Completion {
 
     /**
-     * Called when the command's entries are committed and applied. A send under a strategy that
-     * acknowledges early, and an unordered POP, can complete before the commit.
+     * Called when the command's entries are committed and applied. Two kinds of commands can
+     * complete before the commit: an unordered POP, and a send if the replication strategy
+     * acknowledges writes before they are committed.
      */
     void committed();
 
@@ -17,8 +18,8 @@ public interface Completion {
     void refused(Refusal refusal);
 
     /**
-     * Returns whether {@link #committed} must wait for the commit even under a strategy that
-     * acknowledges early. Only a send may return false.
+     * Returns whether the call to {@link #committed} must wait for the commit, even if the
+     * replication strategy acknowledges writes earlier. Only a send may return false.
      */
     default boolean needsCommit() {
         return true;

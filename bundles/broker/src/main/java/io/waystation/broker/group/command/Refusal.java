@@ -13,8 +13,8 @@ public record Refusal(Reason reason, String text) {
         /** The group is overloaded. Retry after a short delay. */
         BUSY,
         /**
-         * This node is not the group's master, or has no strategy attached. Retry on this or
-         * another node.
+         * This node is not the group's master, or has no replication strategy attached. Retry on
+         * this or another node.
          */
         NOT_MASTER,
         /**
@@ -33,7 +33,10 @@ public record Refusal(Reason reason, String text) {
         NO_PERMISSION,
         QUEUE_OUT_OF_RANGE,
         TOO_LARGE,
-        /** The receipt's delivery is already settled, has a newer receipt, or never existed. */
+        /**
+         * The POP receipt is invalid. Its delivery is already settled (for example, acknowledged),
+         * has a newer receipt, or never existed.
+         */
         RECEIPT_UNKNOWN,
         /**
          * The scheduled message was already delivered or recalled, or the transaction is already

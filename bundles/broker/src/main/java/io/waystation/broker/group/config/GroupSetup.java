@@ -53,7 +53,10 @@ public record GroupSetup(
     public record Topics(
             boolean createsTopics, int queues, boolean createsGroups, int bodyBytesMax) {
 
-        /** Uses the defaults for consumer groups and message size. */
+        /**
+         * Creates rules that allow automatic creation of consumer groups and use the default
+         * message size limit.
+         */
         public Topics(boolean createsTopics, int queues) {
             this(createsTopics, queues, true, MessageLimits.BODY_BYTES_DEFAULT);
         }
@@ -100,8 +103,8 @@ public record GroupSetup(
         }
 
         /**
-         * Returns the age and size limits under their option names in the configuration document.
-         * The disk limit has no such option.
+         * Returns the age and size limits, keyed by their option names in the cluster's
+         * configuration document. The disk limit is omitted because it has no such option.
          */
         public Map<String, String> asMap() {
             return Map.of(
@@ -112,7 +115,7 @@ public record GroupSetup(
         }
 
         /**
-         * Returns this policy with the limits that the group's options override.
+         * Returns a copy of this policy in which the group's options override the limits.
          *
          * @param options the group options by name; those unrelated to retention are ignored
          */
@@ -135,12 +138,12 @@ public record GroupSetup(
     }
 
     /**
-     * The settings for scheduled and half messages.
+     * The settings for pending messages, that is, scheduled and half messages.
      *
      * @param levelsMs the delay of each delay level, starting with level 1; ascending
      * @param delayMsMax the maximum delay of a scheduled message
-     * @param copiedBytesMax the maximum total size of the pending messages that are copied out of
-     *     the trimmed log; the log is not trimmed further if that would exceed the limit
+     * @param copiedBytesMax the maximum total size of the pending messages that retention copies to
+     *     the state table before it trims the log. A trim that would exceed this limit stops early
      */
     public record Pending(
             List<Long> levelsMs, long delayMsMax, long copiedBytesMax, Transactions transactions) {

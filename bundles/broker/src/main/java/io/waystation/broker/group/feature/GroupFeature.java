@@ -14,10 +14,11 @@ public interface GroupFeature {
     default void start() {}
 
     /**
-     * Called when mastership ends, after the pipeline has stopped. It may be called without a
-     * preceding {@link #start}, for example at a standby site.
+     * Called when this node stops being master, after the write pipeline has stopped. It may be
+     * called without a preceding {@link #start}, for example at a standby disaster-recovery site.
      *
-     * @param refusal the outcome for the commands that the feature still holds
+     * @param refusal the refusal with which to fail the commands that are still waiting in this
+     *     feature
      */
     default void stop(Refusal refusal) {}
 
@@ -28,19 +29,20 @@ public interface GroupFeature {
     default void refuseWaiting(Refusal refusal) {}
 
     /**
-     * Called in any role for each queue to which an applied record has added messages. This is on
-     * the send path, so it must be cheap.
+     * Called on masters and slaves for each queue to which an applied record has added messages.
+     * This is on the send path, so it must be cheap.
      */
     default void arrived(long queue) {}
 
     /**
-     * Called in any role after all newly committed records are applied. This is on the send path,
-     * so it must be cheap. An exception stops the group.
+     * Called on masters and slaves after all newly committed records are applied. This is on the
+     * send path, so it must be cheap. An exception stops the group.
      */
     default void applied() {}
 
     /**
-     * Called in any role about once a second. An exception skips the later features for this tick.
+     * Called on masters and slaves about once a second. If it throws, the remaining features are
+     * skipped for this tick.
      */
     default void tick() {}
 }

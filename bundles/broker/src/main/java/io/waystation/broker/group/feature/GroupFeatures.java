@@ -3,8 +3,8 @@ package io.waystation.broker.group.feature;
 import io.waystation.broker.group.command.Refusal;
 
 /**
- * Calls several features in a fixed order, which is the same for every hook. The calls allocate
- * nothing. Confined to the group's executor.
+ * A composite feature that forwards each call to several features, always in the same order.
+ * Forwarding allocates no memory. Confined to the group's executor.
  */
 public final class GroupFeatures implements GroupFeature {
     private final GroupFeature[] features;

@@ -29,7 +29,9 @@ public final class JmsEntries {
 
     private JmsEntries() {}
 
-    /** Returns an upper bound for the size of the entry's body. */
+    /**
+     * Returns an upper bound on the body size of a {@code JMS_STATE} entry with the given changes.
+     */
     public static int lengthMax(StateChanges changes) {
         int[] length = {0};
         changes.forEach(

@@ -141,7 +141,7 @@ public final class MessageDraft {
         return this;
     }
 
-    /** Sets the position of the half message from which this message was committed. */
+    /** Sets the log position of the half message whose transaction commit produced this message. */
     public MessageDraft prepared(long position) {
         preparedPosition = position;
         return this;

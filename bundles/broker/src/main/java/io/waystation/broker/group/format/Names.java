@@ -61,7 +61,10 @@ public final class Names {
                 .formatted(group, GROUP_CHARS_MAX);
     }
 
-    /** Returns a name from a client, shortened and without control characters, for error texts. */
+    /**
+     * Returns a client-supplied name in a form that is safe for error messages: shortened and
+     * without control characters.
+     */
     public static String printable(String name) {
         String text = name.length() > 64 ? name.substring(0, 64) + "..." : name;
         return text.replaceAll("[^ -~]", "?");

@@ -44,7 +44,7 @@ public final class PendingMessage {
         entryAt = TEXT_AT + Short.BYTES + this.body.getShort(TEXT_AT);
     }
 
-    /** Returns the length of the fields that precede the message. */
+    /** Returns the length of the fields that precede the embedded message in the entry body. */
     public static int prefixLength(String producerGroup) {
         return TEXT_AT + EntryCodec.textLength(producerGroup);
     }
@@ -91,7 +91,10 @@ public final class PendingMessage {
         return entryAt + MessageEntry.prefixLength(keyCount());
     }
 
-    /** Decodes the message into its destination and a draft for delivery. */
+    /**
+     * Decodes the embedded message into its destination topic and queue, and a draft that can be
+     * delivered there.
+     */
     public Content content() {
         long[] keys = new long[keyCount()];
         body.slice(entryAt + KEYS_AT, keys.length * Long.BYTES).asLongBuffer().get(keys);

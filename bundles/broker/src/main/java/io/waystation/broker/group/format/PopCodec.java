@@ -45,7 +45,10 @@ public final class PopCodec {
         void next(QueueKey key, long next);
     }
 
-    /** Receives the receipts of a {@code POP_SETTLED} entry. */
+    /**
+     * Receives the consumer group, queue and offset of each delivery that a {@code POP_SETTLED}
+     * entry settles.
+     */
     public interface ReceiptVisitor {
         void accept(QueueKey key, long offset);
     }

@@ -29,7 +29,10 @@ public final class RecordMessages {
     private final boolean isEntireLog;
     private long start = Long.MAX_VALUE;
 
-    /** Creates a reader for a log tail, assuming that the group still has all earlier records. */
+    /**
+     * Creates a reader for the tail of a log. It assumes that the broker group still has all
+     * records before that tail.
+     */
     public RecordMessages() {
         this(false);
     }
@@ -39,8 +42,8 @@ public final class RecordMessages {
     }
 
     /**
-     * Creates a reader for the entire log of a store that was set aside. Unlike the constructor, it
-     * does not assume that the group still has any of that log's records.
+     * Creates a reader for the entire log of a store that is no longer in use. Unlike the
+     * constructor, it does not assume that the broker group still has any of that log's records.
      */
     public static RecordMessages ofWholeLog() {
         return new RecordMessages(true);
@@ -114,9 +117,10 @@ public final class RecordMessages {
                 case EntryKind.TIMER_END -> {
                     if (isDelivery(record, entries, isAfterMessage)) {
                         KeptMessage last = messages.removeLast();
-                        // Allow republishing only if this is the only copy of the message.
-                        // Otherwise its TIMER entry is read from this log too, or the new master
-                        // already has that entry.
+                        // Allow this delivered scheduled message to be republished only if it is
+                        // the only copy. Otherwise the original TIMER entry also contains the
+                        // message, and that entry is either read from this log too or already on
+                        // the new master.
                         boolean isOnlyCopy = isEntireLog && endedPosition(entries) < start;
                         messages.add(
                                 new KeptMessage(
@@ -127,9 +131,9 @@ public final class RecordMessages {
                     }
                 }
                 case EntryKind.HALF_END -> {
-                    // Allow republishing of a committed half message, unless its transaction began
-                    // before the tail. The new master has that half message and resolves the
-                    // transaction itself.
+                    // Allow a committed half message to be republished, unless its transaction
+                    // began before the log tail being read. In that case the new master has the
+                    // half message and resolves the transaction itself.
                     if (isAfterMessage
                             && messages.getLast().kind() == Kind.DELIVERED
                             && (isEntireLog || endedPosition(entries) >= start)) {
@@ -145,8 +149,8 @@ public final class RecordMessages {
     }
 
     /**
-     * Reads the scheduled and half messages that retention has moved from a store's log to its
-     * state, until the visitor returns false.
+     * Passes to the visitor the scheduled and half messages that retention has moved from a store's
+     * log to its state table. Stops when the visitor returns false.
      */
     public void readMoved(GroupStore store, Predicate<KeptMessage> visitor) {
         byte[] prefix = {StateKeys.RETAINED, 1};

@@ -77,14 +77,17 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
         return new RetentionCheckpoint(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
-    /** Applies the body of a committed entry. */
+    /**
+     * Adds the checkpoint in the body of a committed {@code RETENTION} entry to the state table
+     * changes.
+     */
     public static void apply(ByteBuffer body, StateChanges changes) {
         byte[] value = new byte[LENGTH];
         body.get(value);
         changes.put(KEY, value);
     }
 
-    /** Writes the body of an entry. */
+    /** Writes this checkpoint as the body of a {@code RETENTION} entry. */
     public void encode(ByteBuffer out) {
         out.putLong(wallMs).putLong(pauseLeftMs).putLong(gapMs).putLong(unreadDeleted);
     }

@@ -75,8 +75,9 @@ public final class StateKeys {
     public static final byte RETAINED = 'r';
 
     /**
-     * Key of the summary of the pending messages that were copied out of the trimmed log. Value:
-     * int64 position before which they have been copied, int64 total size of the copies.
+     * Key of the summary of the scheduled and half messages that were copied to the state table
+     * before the log was trimmed. Value: int64 log position up to which they have been copied,
+     * int64 total size of the copies.
      */
     public static final byte[] RETAINED_SUMMARY = {'r', 2};
 
@@ -87,8 +88,8 @@ public final class StateKeys {
     public static final byte[] LAST_TIME = {'s'};
 
     /**
-     * Key of the last strategy barrier. Value: int64 position, then the body of the {@code
-     * STRATEGY} entry.
+     * Key of the last strategy barrier, the final record written under the previous replication
+     * strategy. Value: int64 position, then the body of the {@code STRATEGY} entry.
      */
     public static final byte[] STRATEGY_BARRIER = {'e'};
 

@@ -3,8 +3,8 @@ package io.waystation.broker.group.format;
 import io.waystation.spi.Term;
 
 /**
- * The barrier that ends a strategy epoch: the last valid record of one strategy, after which
- * another takes over.
+ * The barrier that ends a strategy epoch, the period in which one replication strategy writes the
+ * log. The barrier is that strategy's last valid record.
  *
  * @param epoch the ending epoch, identified by {@link
  *     io.waystation.spi.mastership.ReplicaEra#since}

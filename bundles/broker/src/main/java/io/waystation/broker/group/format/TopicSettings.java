@@ -29,13 +29,14 @@ public record TopicSettings(
     public static final int INHERIT = 1;
 
     /**
-     * Permission bit of a topic that clients write and read in their own zone whenever possible.
+     * Permission bit that makes clients write and read the topic in their own zone whenever
+     * possible.
      */
     public static final int LOCAL_FIRST = TopicRoute.LOCAL_FIRST;
 
     /**
-     * Permission bit of a topic that a send created automatically. Once a command updates the
-     * topic, the operator determines which groups host it.
+     * Permission bit that marks a topic as created automatically by a send. After an explicit
+     * update of the topic, the operator determines which broker groups host it.
      */
     public static final int AUTOMATIC = TopicRoute.AUTOMATIC;
 
@@ -61,8 +62,8 @@ public record TopicSettings(
     }
 
     /**
-     * Returns the queue identifier, which combines this topic's number with a queue id and names
-     * the queue in the group's log.
+     * Returns the identifier of one of this topic's queues in the group's log. It combines the
+     * topic number with the queue id.
      */
     public long queue(int queueId) {
         return MessageEntry.queue(number, queueId);

@@ -21,9 +21,10 @@ public final class DiskGuard implements GroupFeature {
     private static final long POLL_BYTES_MIN = 1 << 20;
 
     /**
-     * Triggers an early disk poll: the free space above the reserve is divided by this value, and
-     * the disk is polled again after that many bytes are written. The margin is needed because each
-     * message is written twice, to the journal and to LMDB, and other writers share the disk.
+     * Determines when heavy writes trigger an early disk poll. The free space above the reserve is
+     * divided by this value, and the disk is polled again after that many bytes are written. The
+     * margin is needed because each message is written twice, to the journal and to LMDB, and other
+     * writers share the disk.
      */
     private static final int POLL_DIVISOR = 4;
 
@@ -71,7 +72,7 @@ public final class DiskGuard implements GroupFeature {
         poll();
     }
 
-    /** Polls the disk. */
+    /** Measures the disk usage, updates the known free space, and returns the usage. */
     public DiskUsage poll() {
         DiskUsage usage = disk.get();
         StoreStatus status = store.status();
@@ -104,23 +105,23 @@ public final class DiskGuard implements GroupFeature {
     }
 
     /**
-     * Counts the size of a new message towards the next disk poll, and returns whether the message
-     * must be refused.
+     * Returns whether a new message of this size must be refused for lack of disk space. Also adds
+     * the size to the byte count that triggers the next disk poll.
      */
     public boolean isFullFor(long bytes) {
         return isFullFor(Write.SEND, bytes);
     }
 
     /**
-     * Counts the size of a write towards the next disk poll, and returns whether the write must be
-     * refused.
+     * Returns whether a write of this kind and size must be refused for lack of disk space. Also
+     * adds the size to the byte count that triggers the next disk poll.
      */
     public boolean isFullFor(Write kind, long bytes) {
         account(bytes);
         return isFull(kind);
     }
 
-    /** Counts bytes that are about to be written towards the next disk poll. */
+    /** Adds the size of an upcoming write to the byte count that triggers the next disk poll. */
     public void account(long bytes) {
         bytesUntilPoll -= bytes;
         if (bytesUntilPoll < 0) {

@@ -27,7 +27,10 @@ public final class WatchedLog implements MessageLog {
         this.fsyncs = new Operations("an fsync of the log of group " + group);
     }
 
-    /** Returns the progress of appends and fsyncs. */
+    /**
+     * Returns a sample of the log's append and fsync counters, from which a stalled disk can be
+     * detected.
+     */
     public List<DiskActivity> activities() {
         return List.of(appends.sample(), fsyncs.sample());
     }

@@ -59,7 +59,7 @@ public final class JmsLog {
         dispatcher.post(task, refused);
     }
 
-    /** Returns the committed state. */
+    /** Returns the group's state table, which contains only committed changes. */
     public StateTable state() {
         return store.state();
     }
@@ -82,7 +82,10 @@ public final class JmsLog {
         return disk.isFullFor(DiskGuard.Write.DELIVERY, bytes);
     }
 
-    /** Returns a committed payload, or null if it is damaged. May read from the disk. */
+    /**
+     * Returns the committed JMS payload at a log position, or null if it is damaged. May read from
+     * the disk.
+     */
     public byte @Nullable [] readPayload(long position) {
         List<byte[]> found = new ArrayList<>(1);
         try {

@@ -25,16 +25,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The replica that a strategy has opened on this node, together with its event mailbox and its
- * controller connection. An instance lives from attaching the strategy until detaching it. Confined
- * to the group's executor, except that {@link #inSync(boolean)} is thread-safe.
+ * The replica that a replication strategy has opened on this node, together with its event mailbox
+ * and its controller connection. An instance exists for as long as the strategy is attached to the
+ * group. Confined to the group's executor, except that {@link #inSync(boolean)} is thread-safe.
  */
 final class AttachedReplica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AttachedReplica.class);
     private static final int REPORTED_DROPS_MAX = 100;
 
     /**
-     * The senders and reasons of dropped messages, kept so that each combination is logged once.
+     * The senders and reasons of dropped replication messages, kept so that each combination is
+     * logged once.
      */
     private final Set<String> reportedDrops = new HashSet<>();
 
@@ -109,9 +110,9 @@ final class AttachedReplica implements AutoCloseable {
     // --- replication progress
 
     /**
-     * Returns the replicas that have every committed entry. The controller's latest decision takes
-     * precedence. Without one, a master returns the set that its strategy reported and a slave
-     * returns an empty set.
+     * Returns the in-sync set: the replicas that have every committed entry. The set is taken from
+     * the controller's latest decision. If there is none, a master returns the set that its
+     * replication strategy reported, and a slave returns an empty set.
      */
     Set<NodeId> inSync(boolean isMaster) {
         GroupDecision latest = decisions.latest();
@@ -171,9 +172,8 @@ final class AttachedReplica implements AutoCloseable {
     // --- rebuild
 
     /**
-     * Returns whether a self-electing group needs this replica's vote, because the given other
-     * replicas are not a majority without it. Returns false if the strategy does not elect its own
-     * master.
+     * Returns whether the given other replicas need this replica's vote to form a majority. Returns
+     * false if the replication strategy does not elect its own master.
      */
     boolean isNeededForQuorum(Set<NodeId> others) {
         Set<NodeId> members = new TreeSet<>(decisions.desiredMembers());
@@ -188,10 +188,10 @@ final class AttachedReplica implements AutoCloseable {
     }
 
     /**
-     * Quarantines the unapplied log tail and marks this replica as needing a rebuild, as its master
-     * requires.
+     * Handles the master's demand that this replica be rebuilt. Copies the unapplied log tail to
+     * the quarantine, and marks the replica as needing a rebuild.
      *
-     * @return false if the quarantine has no space for the tail yet
+     * @return false if the quarantine has no space for the log tail yet
      */
     boolean beginRebuild(Term term, long appliedIndex) {
         needsRebuild = needsRebuild || quarantineTail(term, appliedIndex);

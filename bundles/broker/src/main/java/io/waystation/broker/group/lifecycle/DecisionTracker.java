@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A {@link Mastership} decorator that records the controller's latest decision, for status
- * reporting, and the desired strategy and options of the group. Thread-safe.
+ * A {@link Mastership} decorator that records two things from the controller: its latest decision,
+ * for status reporting, and the group's desired replication strategy and options. Thread-safe.
  */
 final class DecisionTracker implements Mastership {
     private final Mastership controller;

@@ -30,7 +30,7 @@ public record GroupStatus(
 
     /** The role of this node in a group. */
     public enum Role {
-        /** No strategy is attached. Committed messages remain readable. */
+        /** No replication strategy is attached. Committed messages remain readable. */
         IDLE,
         /** The replica follows a master or waits for an election. */
         SLAVE,

@@ -6,14 +6,14 @@ public enum MasterClaim {
     NONE,
 
     /**
-     * The replica accepts writes without a lease: the controller is down, or a partition has just
-     * begun.
+     * The replica accepts writes although it holds no master lease, because the controller is down
+     * or a network partition has just begun.
      */
     UNCONFIRMED,
 
     /**
-     * The replica holds the controller's lease, or it is the master of a self-electing strategy,
-     * which makes an outdated master step down automatically.
+     * The replica holds the controller's master lease, or its replication strategy elects its own
+     * master. Such a strategy makes an outdated master step down automatically.
      */
     CONFIRMED
 }

@@ -49,8 +49,8 @@ public final class MasterQueries {
     }
 
     /**
-     * Reports the end of a queue, including the messages that this master has not applied yet.
-     * Refused unless this replica is master.
+     * Replies with a queue's end offset, including the messages that this master has written but
+     * not applied yet. Refused unless this replica is master.
      */
     public void proposedEnd(long queue, Reply<Long> reply) {
         dispatcher.post(() -> reply.done(overlay.nextOffset(queue)), reply::refused);

@@ -10,17 +10,21 @@ import io.waystation.spi.replication.ReplicationStrategy;
 
 /** The engine's reactions to lifecycle and replication events. Called on the group's executor. */
 public interface ReplicaCallbacks {
-    /** Starts the writers, because this node has become master. */
+    /** Starts the components that write to the log, because this node has become master. */
     void startMastership(Replica master, Term term);
 
-    /** Proposes the open batch, because the master accepts no new commands and is draining. */
+    /**
+     * Proposes the open batch immediately. Called when the master has stopped accepting commands
+     * and is completing those in flight.
+     */
     void beginDrain();
 
     /** Returns whether no batch is open or in flight. */
     boolean isIdle();
 
     /**
-     * Stops the writers and refuses the commands in flight, because this node is no longer master.
+     * Stops the components that write to the log, and refuses the commands in flight, because this
+     * node is no longer master.
      */
     void endMastership(Refusal refusal);
 

@@ -22,10 +22,10 @@ public final class ReplicaControl {
     }
 
     /**
-     * Withdraws a replica with incorrect data from the group; it never serves as master again. In a
-     * group that elects its own master, the replica keeps voting until the others have a quorum
-     * without it, because it needs that quorum to rejoin after its rebuild. Call this method
-     * repeatedly until the replica has stopped.
+     * Withdraws this replica from the group because its data is incorrect. It never serves as
+     * master again. In a group that elects its own master, the replica keeps voting until the
+     * others have a quorum without it. It needs that quorum to rejoin after its rebuild. Call this
+     * method repeatedly until the replica has stopped.
      *
      * @param successor the node to hand over to if this replica wins an election meanwhile; null if
      *     none is known
@@ -66,7 +66,10 @@ public final class ReplicaControl {
                 });
     }
 
-    /** Like {@link #handOver}, but a self-electing group prefers the given successor. */
+    /**
+     * Requests a mastership hand-over, like {@link #handOver}. A group that elects its own master
+     * prefers the given successor.
+     */
     public void handOverTo(NodeId successor) {
         AttachedReplica attached = lifecycle.attached();
         if (attached != null && attached.strategy().isSelfElected()) {
@@ -76,7 +79,10 @@ public final class ReplicaControl {
         }
     }
 
-    /** Returns the progress of the log's writes. */
+    /**
+     * Returns a sample of the log's append and fsync counters, from which a stalled disk can be
+     * detected.
+     */
     public List<DiskActivity> diskActivities() {
         return lifecycle.log().activities();
     }

@@ -142,8 +142,8 @@ public final class ReplicaLifecycle {
     }
 
     /**
-     * Opens and starts a replica of the given strategy, after detaching the previous one. Does
-     * nothing if the log's current epoch belongs to a different strategy.
+     * Opens and starts a replica of the given replication strategy, after detaching the previous
+     * strategy. Does nothing if the log's current strategy epoch belongs to a different strategy.
      */
     void attach(ReplicationStrategy next, ReplicaPorts ports) {
         if (!epochs.current().isFirst() && !epochs.current().strategy().equals(next.name())) {
@@ -223,8 +223,8 @@ public final class ReplicaLifecycle {
     }
 
     /**
-     * Returns the effective retention policy: the node's settings, overridden by the configuration
-     * document. Only the disk limit applies while the document is unknown.
+     * Returns the effective retention policy: the node's settings, overridden by the cluster's
+     * configuration document. Until that document has been received, only the disk limit applies.
      */
     public GroupSetup.Retention retention() {
         AttachedReplica current = attached;
@@ -285,7 +285,10 @@ public final class ReplicaLifecycle {
         }
     }
 
-    /** Returns the refusal for a command that only a master can execute. */
+    /**
+     * Returns the refusal to report when a command needs the master and this node cannot execute it
+     * now.
+     */
     public Refusal notMaster() {
         if (role == Role.MASTER && change.isInProgress()) {
             return StrategyChange.refusal();

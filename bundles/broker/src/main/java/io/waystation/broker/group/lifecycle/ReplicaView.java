@@ -36,7 +36,7 @@ public final class ReplicaView {
         this.queuedBytes = queuedBytes;
     }
 
-    /** Returns whether this node is master, at the site that may write. */
+    /** Returns whether this node is master and its disaster-recovery site may write. */
     public boolean isMaster() {
         return lifecycle.isMaster() && !site.isStandby();
     }
@@ -72,7 +72,10 @@ public final class ReplicaView {
         return epochs.current().isFirst() ? initial : epochs.current().strategy();
     }
 
-    /** Returns the group's options in the configuration document; empty while they are unknown. */
+    /**
+     * Returns the group's options from the cluster's configuration document, or an empty map until
+     * they have been received.
+     */
     public Map<String, String> options() {
         AttachedReplica attached = lifecycle.attached();
         Map<String, String> options = attached == null ? null : attached.decisions().options();

@@ -25,8 +25,8 @@ public interface RoleListener {
     }
 
     /**
-     * Called when the site's role or the primary site's address has changed, or when this node has
-     * become a standby master.
+     * Called when this site's disaster-recovery role or the primary site's address has changed.
+     * Also called when this node has become master at a site that may not write.
      */
     default void onSiteChange() {
         // Only hosts that publish routes need this event.

@@ -70,13 +70,17 @@ final class StrategyChange {
         this.participant = participant;
     }
 
-    /** Returns whether a strategy change is in progress, during which the master writes nothing. */
+    /**
+     * Returns whether a change of replication strategy is in progress. The master writes nothing
+     * meanwhile.
+     */
     boolean isInProgress() {
         return isInProgress;
     }
 
     /**
-     * Derives from the log whether a change is in progress. Called when this node becomes master.
+     * Determines from the log whether a strategy change is in progress. Called when this node
+     * becomes master.
      */
     void reset() {
         isInProgress = epochs.hasEnded();
@@ -122,9 +126,9 @@ final class StrategyChange {
     }
 
     /**
-     * Proposes the barrier if the desired strategy requires a new epoch. A direct change between
-     * two self-electing strategies is not supported; it must pass through a strategy whose master
-     * the controller elects.
+     * Proposes the barrier record that ends the current strategy epoch, if the desired strategy
+     * requires a new epoch. A direct change between two self-electing strategies is not supported.
+     * The group must first change to a strategy whose master the controller elects.
      */
     private void proposeBarrier(@Nullable ReplicationStrategy next) {
         ReplicationStrategy current = participant.strategy();
@@ -147,8 +151,8 @@ final class StrategyChange {
     }
 
     /**
-     * Handles the outcome of the barrier. If it is refused and cannot be in the log, the master
-     * resumes writing and retries at the next tick.
+     * Handles the outcome of writing the barrier record. If the write is refused and the record is
+     * certainly not in the log, the master resumes writing and retries at the next tick.
      */
     private final class BarrierCompletion implements Completion {
         @Override

@@ -54,12 +54,13 @@ public final class StrategyEpochs {
     }
 
     /**
-     * Returns whether the barrier that ends the current epoch has been applied. Any later records
-     * of this epoch are invalid.
+     * Returns whether the barrier record that ends the current strategy epoch has been applied. Any
+     * later records of this epoch are invalid.
      */
     public boolean hasEnded() {
         StrategyBarrier end = state.barrier();
-        // A barrier written by the other site does not end this site's epoch.
+        // A barrier written by the other disaster-recovery site does not end this site's strategy
+        // epoch.
         return end != null
                 && end.epoch().equals(current.since())
                 && site.hasWritten(end.position())
@@ -98,7 +99,7 @@ public final class StrategyEpochs {
         return end.position() == restoredBarrier;
     }
 
-    /** Writes the barrier, the final entry of this epoch, into the open batch. */
+    /** Writes the barrier, the final entry of the current strategy epoch, into the open batch. */
     public void writeBarrier(BatchPipeline pipeline, ReplicationStrategy next) {
         int length = EntryCodec.SETTINGS_LENGTH_MAX + 3 * next.name().length();
         BatchBuilder batch = pipeline.open(length);
@@ -131,7 +132,8 @@ public final class StrategyEpochs {
     }
 
     /**
-     * Enters a new epoch, which is durable when this method returns. No strategy may be attached.
+     * Switches to a new strategy epoch and stores it durably before returning. Call it only while
+     * no strategy is attached.
      */
     void enter(Era next, boolean isFounder, long appliedIndex) {
         ReplicaEra entered =

@@ -5,8 +5,9 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supplies the node's strategies to a group, and receives changes of strategy. Called on the
- * group's executor; implementations must not block or throw.
+ * Supplies the replication strategies installed on this node to a group, and is notified when the
+ * group changes its strategy. Called on the group's executor; implementations must not block or
+ * throw.
  */
 public interface StrategyListener {
     /**

@@ -48,7 +48,9 @@ final class StrategyMailbox implements ReplicaListener {
      */
     private record Event(long committedBefore, Runnable change) {}
 
-    /** The engine's handler for the events, called on the group's executor. */
+    /**
+     * The engine's handler for the replication strategy's events, called on the group's executor.
+     */
     interface Receiver {
         void committed(long index);
 

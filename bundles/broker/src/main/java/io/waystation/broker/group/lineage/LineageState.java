@@ -40,12 +40,15 @@ public final class LineageState {
         return Arrays.equals(key, KEY);
     }
 
-    /** Returns the lineage up to the last applied record. */
+    /** Returns the log lineage (history of epochs) up to the last applied record. */
     public Lineage get() {
         return lineage;
     }
 
-    /** Applies a committed record. */
+    /**
+     * Extends the lineage with a committed record, and adds any resulting state table update to
+     * {@code changes}.
+     */
     public void apply(BatchRecord record, StateChanges changes) {
         Lineage next = lineage.after(record);
         if (!next.epochs().isEmpty()

@@ -15,12 +15,18 @@ import io.waystation.spi.store.GroupStore;
 public final class StoreLineage {
     private StoreLineage() {}
 
-    /** Returns the lineage of the applied records, all of which are committed. */
+    /**
+     * Returns the lineage (history of epochs) of a store's applied records, all of which are
+     * committed.
+     */
     public static Lineage applied(GroupStore store) {
         return new LineageState(store).get();
     }
 
-    /** Returns the lineage of the whole log, including records that are not applied yet. */
+    /**
+     * Returns the lineage (history of epochs) of a store's whole log, including records that are
+     * not applied yet.
+     */
     public static Lineage appended(GroupStore store) {
         Lineage lineage = applied(store);
         for (LogFrame frame : store.log().behind(store.appliedIndex())) {

@@ -61,7 +61,7 @@ public final class LockWriter implements LockCommands, GroupFeature {
         dispatcher.post(() -> doUnlock(group, client, queues, completion), completion::refused);
     }
 
-    /** Treats every lock as just renewed. Called when this node becomes master. */
+    /** Restarts the expiry timeout of every queue lock. Called when this node becomes master. */
     @Override
     public void start() {
         renewedNs.clear();

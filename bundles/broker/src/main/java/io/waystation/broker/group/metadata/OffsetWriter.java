@@ -87,8 +87,9 @@ public final class OffsetWriter implements OffsetCommands {
             pipeline.completeAfterCommit(completion);
         }
         if (resetsPop) {
-            // Close the batch. Offsets are written at the end of a batch, so they would otherwise
-            // also discard any POP delivery that is added to it later.
+            // Seal the batch, so that later POP deliveries go into the next one. An offset commit
+            // discards the queue's open POP deliveries, and offsets are written at the end of a
+            // batch. A delivery added to this batch later would therefore be discarded too.
             pipeline.seal();
         }
     }
@@ -189,8 +190,9 @@ public final class OffsetWriter implements OffsetCommands {
         if (changed != null) {
             return changed == offset;
         }
-        // An offset counts as changed if the POP position differs from it. Writing it discards the
-        // open POP deliveries, which makes their messages available again.
+        // An offset also counts as changed if it differs from the next offset that POP would
+        // deliver. Writing it discards the open POP deliveries, which makes their messages
+        // available again.
         QueueKey key = new QueueKey(group, queue);
         Long popNext = overlay.popNext(key);
         return overlay.isSameOffset(key, offset) && (popNext == null || popNext == offset);

@@ -30,7 +30,7 @@ public final class ResetLog {
     private final NodeEnvironment environment;
     private final CommandDispatcher dispatcher;
 
-    /** A reset of one consumer group in one queue. */
+    /** A reset of one consumer group's offset in one queue. */
     public record Reset(String group, long queue, long offset) {}
 
     public ResetLog(
@@ -46,7 +46,10 @@ public final class ResetLog {
         this.dispatcher = dispatcher;
     }
 
-    /** Sets a consumer group's offsets, and marks them as not yet adopted. */
+    /**
+     * Starts an offset reset. Sets a consumer group's offsets, and records that its consumers have
+     * not switched to them yet.
+     */
     public void begin(String group, long[] queues, long[] targets, Completion completion) {
         dispatcher.post(
                 () -> {
@@ -57,8 +60,8 @@ public final class ResetLog {
     }
 
     /**
-     * Marks a reset as adopted. If this write fails, the next master may redeliver messages whose
-     * offsets are not committed.
+     * Records that the consumers have switched to the reset offset in a queue. If this write fails,
+     * the next master may redeliver messages whose offsets are not committed.
      */
     public void end(String group, long queue) {
         dispatcher.post(
@@ -66,7 +69,10 @@ public final class ResetLog {
                 refusal -> {});
     }
 
-    /** Returns the committed resets that are not adopted yet. May read from disk. */
+    /**
+     * Returns the committed offset resets that the consumers have not switched to yet. May read
+     * from disk.
+     */
     public List<Reset> pending() {
         List<Reset> pending = new ArrayList<>();
         StateKeys.scan(

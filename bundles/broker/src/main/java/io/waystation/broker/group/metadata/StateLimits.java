@@ -57,8 +57,8 @@ public final class StateLimits {
         String message =
                 "The broker group has reached its limit of %d %s. Delete unused topics and consumer groups."
                         .formatted(limit, subject);
-        // Raise an alarm too, because clients ignore the result of heartbeats and of most offset
-        // commits.
+        // Raise an alarm in addition to refusing the request. Clients ignore the result of
+        // heartbeats and of most offset commits, so the refusal alone could go unnoticed.
         alarms.raise(new ReplicaAlarm("METADATA_LIMIT", subject, count, message), ALARM_MS);
         return new Refusal(Refusal.Reason.INVALID, message);
     }

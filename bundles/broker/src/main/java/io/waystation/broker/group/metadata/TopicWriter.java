@@ -106,9 +106,9 @@ public final class TopicWriter implements TopicCommands {
         write(pipeline.open(length(settings.name())), settings, false);
         pipeline.complete(reply.with(settings));
         if (existing != null) {
-            // Close the batch, which may contain start offsets for added queues. Offsets are
-            // written at the end of a batch, so they would otherwise discard any POP delivery that
-            // is added to it later.
+            // Seal the batch, which may contain start offsets for added queues. An offset commit
+            // discards the queue's open POP deliveries, and offsets are written at the end of a
+            // batch. A delivery added to this batch later would therefore be discarded too.
             pipeline.seal();
         }
     }

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Processes the due entries of a {@link DueWindow} in rounds. A round does not start until the
- * writes of the previous round are committed. The runner writes nothing while no entry is due.
- * Confined to the group's executor.
+ * Processes the scheduled or half messages of a {@link DueWindow} as they become due. It works in
+ * rounds, and a round does not start until the writes of the previous round are committed. The
+ * runner writes nothing while no entry is due. Confined to the group's executor.
  */
 final class DueRunner {
     private static final int ROUND_MAX = 128;
@@ -83,7 +83,10 @@ final class DueRunner {
         this.wake = wake;
     }
 
-    /** Reloads the window and schedules a round when this node becomes master. */
+    /**
+     * Reloads the due entries from the state table and schedules their processing. Called when this
+     * node becomes master.
+     */
     void start() {
         window.restart();
         wake.run();
@@ -99,8 +102,8 @@ final class DueRunner {
     }
 
     /**
-     * Runs one round of due entries, or sets a timer for the next entry. Call it only on the
-     * master.
+     * Processes one round of entries that are due, or sets a timer for the next entry. Call it only
+     * on the master.
      */
     void processDue() {
         if (isRoundInFlight || pipeline.isFull()) {
@@ -190,7 +193,7 @@ final class DueRunner {
 
         @Override
         public void refused(Refusal refusal) {
-            // The next tick or the next master retries the round.
+            // The entries are processed again at the next tick, or by the next master.
             isRoundInFlight = false;
         }
     }

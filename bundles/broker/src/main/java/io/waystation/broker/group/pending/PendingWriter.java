@@ -118,7 +118,10 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         checks.wakeIfNewEarliest();
     }
 
-    /** Resumes parked half messages and processes due ones. Called about once a second. */
+    /**
+     * Processes the scheduled and half messages that are due, and resumes transaction checks that
+     * were waiting for a producer to connect. Called about once a second.
+     */
     @Override
     public void tick() {
         dispatcher.post(
@@ -153,8 +156,8 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
             return;
         }
         if (due.timeMs() <= pipeline.open(END_LENGTH).storeTimeMs()) {
-            // Start a new record. If this recall followed a message in the same record,
-            // RecordMessages would mistake it for a delivery.
+            // Start a new record. If this recall entry followed a message in the same record,
+            // RecordMessages would mistake it for the delivery of a scheduled message.
             pipeline.seal();
         }
         writeEnd(pipeline.open(END_LENGTH), EntryKind.TIMER_END, due);
@@ -321,8 +324,8 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
 
                     @Override
                     public void refused(Refusal refusal) {
-                        // The check was not recorded, so it is repeated later, possibly by the next
-                        // master.
+                        // The transaction check was not recorded in the log, so it is repeated
+                        // later, possibly by the next master.
                     }
                 });
     }

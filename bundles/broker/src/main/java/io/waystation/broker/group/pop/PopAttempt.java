@@ -63,8 +63,8 @@ final class PopAttempt {
         }
 
         /**
-         * Returns an empty range, which only records the start offset of a consumer group that is
-         * new to the queue.
+         * Returns an empty offset range. Its only purpose is to record the start offset of a
+         * consumer group that has not read the queue before.
          */
         static Range empty(Source source, long from) {
             return ofNewMessages(source, null, from, from);
@@ -156,7 +156,10 @@ final class PopAttempt {
         return messages;
     }
 
-    /** Returns the lowest POP time that gives each redelivered message a new receipt. */
+    /**
+     * Returns the lowest POP time that the response may use, so that each redelivered message gets
+     * a receipt that differs from its previous one.
+     */
     long popTimeMsMin() {
         return popTimeMsMin;
     }
@@ -166,7 +169,8 @@ final class PopAttempt {
     }
 
     /**
-     * Reads a range, possibly from disk. An exception is not thrown but saved for {@link #failure}.
+     * Reads the messages in an offset range, possibly from disk. If reading fails, the exception is
+     * saved for {@link #failure} instead of being thrown.
      */
     void read(GroupStore store, Range range) {
         if (messages == 0 && !poll.command().hasResponseMemory()) {

@@ -61,12 +61,18 @@ public abstract class PopCommand implements Completion {
         return parameters;
     }
 
-    /** Returns the POP time in the receipts, once the command has completed. */
+    /**
+     * Returns the POP time (delivery time) that the receipts contain. Valid once the command has
+     * completed.
+     */
     public final long popTimeMs() {
         return popTimeMs;
     }
 
-    /** Returns the number of messages still available, once the command has completed. */
+    /**
+     * Returns the number of messages that remain available for later POP requests. Valid once the
+     * command has completed.
+     */
     public final long remaining() {
         return remaining;
     }
@@ -116,7 +122,7 @@ public abstract class PopCommand implements Completion {
     protected abstract void addMessage(Location location, int attempts, ByteBuffer message);
 
     /**
-     * Runs a task that may block on the disk on another thread.
+     * Submits a task to another thread, because the task may block on a disk read.
      *
      * @return false if too many reads are queued, in which case the task will not run
      */

@@ -26,12 +26,18 @@ final class PopLongPolls {
     private final NodeClock clock;
     private final Map<Key, ArrayDeque<Poll>> waiting = new HashMap<>();
 
-    /** The keys of the waiting polls, by each topic or retry topic that they read. */
+    /**
+     * The keys of the waiting polls, indexed by the name of each topic and retry topic that they
+     * read.
+     */
     private final Map<String, Set<Key>> byTopic = new HashMap<>();
 
     private int count;
 
-    /** Groups the polls that can be served with the same messages. */
+    /**
+     * The key under which waiting polls are grouped. Polls with equal keys can be served with the
+     * same messages.
+     */
     record Key(
             String group,
             String topic,

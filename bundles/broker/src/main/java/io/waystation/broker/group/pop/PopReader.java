@@ -81,7 +81,10 @@ public final class PopReader {
     private final Map<QueueKey, PopAttempt> claims = new HashMap<>();
     private final Set<PopLongPolls.Key> woken = new LinkedHashSet<>();
 
-    /** The attempt id of the last ordered delivery from each queue that has open deliveries. */
+    /**
+     * The client's attempt id for the last ordered POP from each queue that has open deliveries. A
+     * request with the same id is a repeat of that POP.
+     */
     private final Map<QueueKey, String> attemptIds = new HashMap<>();
 
     /**
@@ -140,7 +143,10 @@ public final class PopReader {
         }
     }
 
-    /** Wakes the polls that an applied delivery, acknowledgement or reset may have unblocked. */
+    /**
+     * Wakes the long polls that may be able to proceed after a POP delivery, an acknowledgement or
+     * an offset reset was applied.
+     */
     void changed(QueueKey key, boolean isReset) {
         if (attemptIds.containsKey(key)) {
             PopQueue queue = state.pops().find(key);
@@ -165,7 +171,10 @@ public final class PopReader {
         polls.expire(command -> command.completeEmpty(false));
     }
 
-    /** Refuses all waiting polls and releases all claims when mastership ends. */
+    /**
+     * Refuses all waiting long polls, and releases the queues that POP requests have claimed for
+     * reading. Called when this node stops being master.
+     */
     void stop(Refusal refusal) {
         claims.clear();
         attemptIds.clear();
@@ -419,8 +428,8 @@ public final class PopReader {
     }
 
     /**
-     * Retries a poll once there is memory for its response. The messages stay available to other
-     * consumers meanwhile.
+     * Retries a POP request once there is memory for its response. The messages stay available to
+     * other consumers meanwhile.
      */
     private void defer(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();

@@ -104,14 +104,17 @@ public final class PopService implements PopCommands, GroupFeature {
 
     // --- called by the engine
 
-    /** Starts the expiry schedule when this node becomes master. */
+    /** Starts tracking the expiry of open POP deliveries when this node becomes master. */
     @Override
     public void start() {
         state.schedule().start(clock, state.queues());
         scheduleExpiry();
     }
 
-    /** Stops the expiry schedule and refuses waiting requests when mastership ends. */
+    /**
+     * Stops tracking the expiry of POP deliveries, and refuses waiting requests, when this node
+     * stops being master.
+     */
     @Override
     public void stop(Refusal refusal) {
         state.schedule().clear();

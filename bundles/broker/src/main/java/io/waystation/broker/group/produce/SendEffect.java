@@ -7,7 +7,7 @@ import io.waystation.spi.log.BatchBuilder;
  * Confined to the group's executor.
  */
 public interface SendEffect {
-    /** The effect that writes nothing. */
+    /** The effect of a send that changes no other state. */
     SendEffect NONE =
             new SendEffect() {
                 @Override

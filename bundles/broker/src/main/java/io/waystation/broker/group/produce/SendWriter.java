@@ -114,8 +114,8 @@ public final class SendWriter implements GroupFeature {
     }
 
     private void write(SendCommand command) {
-        // Open the batch before validating. Opening may seal the previous batch, and a failed
-        // proposal rolls back that batch's overlay changes.
+        // Open the batch before validating the send. Opening may propose the previous batch, and if
+        // that fails, its changes to the state used for validation are rolled back.
         BatchBuilder batch =
                 pipeline.open((int) Math.min(command.bytes(), MessageLimits.STORED_BYTES_MAX));
         if (command.effect().isObsolete()) {
@@ -191,8 +191,9 @@ public final class SendWriter implements GroupFeature {
     }
 
     /**
-     * Returns whether the delivery time is in the future. Compares it with the wall clock, because
-     * the store time stays ahead after the clock is set back.
+     * Returns whether the message's delivery time is in the future. It is compared with the wall
+     * clock rather than the store time, because the store time never decreases and so stays ahead
+     * after the clock is set back.
      */
     private boolean isScheduled(MessageDraft draft) {
         return draft.deliverAtMs() > 0 && draft.deliverAtMs() > clock.wallMs();

@@ -33,7 +33,10 @@ public final class ClockGuard {
         this.hasMessages = hasMessages;
     }
 
-    /** Resumes from the previous master's checkpoint when this node becomes master. */
+    /**
+     * Restores the guard's state from the previous master's retention checkpoint. Called when this
+     * node becomes master.
+     */
     public void start(RetentionCheckpoint previous) {
         readClocks();
         pauseLeftMs = previous.pauseLeftMs();
@@ -60,12 +63,15 @@ public final class ClockGuard {
         return pauseLeftMs > 0;
     }
 
-    /** Ends the pause. */
+    /** Resumes deletion by age. */
     public void resume() {
         pauseLeftMs = 0;
     }
 
-    /** Returns the state at the last poll. */
+    /**
+     * Returns a retention checkpoint with the wall clock time and the remaining pause as of the
+     * last {@link #poll}.
+     */
     public RetentionCheckpoint checkpoint(long unreadDeleted) {
         return new RetentionCheckpoint(wallMs, pauseLeftMs, isPaused() ? gapMs : 0, unreadDeleted);
     }

@@ -45,7 +45,8 @@ public final class RetentionAlarms {
     }
 
     /**
-     * Reports the unread messages and the hold that prevent freeing disk space.
+     * Reports what prevents retention from freeing disk space: unread messages, or a feature that
+     * still needs a part of the log.
      *
      * @param holder the name of the {@link TrimHold} that limited the last trim, if any
      * @param deletesUnread whether the disk limit deletes unread messages
@@ -89,7 +90,7 @@ public final class RetentionAlarms {
                                                 + ". Consume them or raise the limit."));
     }
 
-    /** Reports a committed trim. */
+    /** Logs a warning and raises alarms if a committed log trim has deleted unread messages. */
     public void deleted(Unread unread, String cause) {
         if (unread.messages() == 0) {
             return;
@@ -126,7 +127,7 @@ public final class RetentionAlarms {
         alarms.ofMaster().raise(new ReplicaAlarm(RETENTION_PAUSED, "", hoursLeft, message));
     }
 
-    /** Reports that age retention is not paused. */
+    /** Clears the alarm that reports a pause of age-based retention. */
     public void notPaused() {
         alarms.ofMaster().clear(RETENTION_PAUSED, "");
     }

@@ -15,7 +15,10 @@ public final class RetentionControl {
         this.dispatcher = dispatcher;
     }
 
-    /** Reports the state of retention, and what the other commands would delete. */
+    /**
+     * Replies with the state of retention, and a preview of what {@link #release} and {@link
+     * #resume} would delete.
+     */
     public void status(Reply<RetentionStatus> reply) {
         dispatcher.post(() -> reply.done(writer.status()), reply::refused);
     }
@@ -42,7 +45,10 @@ public final class RetentionControl {
         dispatcher.post(() -> writer.trimExpired(completion), completion::refused);
     }
 
-    /** Sets the usage of the fullest disk among the in-sync slaves. */
+    /**
+     * Reports the usage of the fullest disk among the in-sync slaves, so that retention can take it
+     * into account.
+     */
     public void reportSlaveDisk(DiskUsage usage) {
         dispatcher.post(() -> writer.slaveDisk(usage), refusal -> {});
     }

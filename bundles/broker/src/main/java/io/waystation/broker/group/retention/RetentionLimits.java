@@ -24,8 +24,8 @@ record RetentionLimits(
     private static final int DISK_WARNING_PERCENT_MAX = 90;
 
     /**
-     * Sets the margin of the expiry alarm: it is raised once messages are within one tenth of the
-     * age or size limit.
+     * Determines when the alarm about expiring messages is raised: once messages have reached nine
+     * tenths of the age or size limit.
      */
     private static final int WARNING_DIVISOR = 10;
 
@@ -41,8 +41,8 @@ record RetentionLimits(
     }
 
     /**
-     * Returns the trim position for the disk limit. Without an explicit limit, the caller must stop
-     * at the first unread message.
+     * Returns the position to which the log must be trimmed to meet the disk limit. If no disk
+     * limit is configured explicitly, the caller must not trim past the first unread message.
      */
     long byDisk() {
         long excess = disk.bytesOver(rules.diskPercent());

@@ -6,8 +6,8 @@ package io.waystation.broker.group.retention;
  */
 public interface RetentionListener {
     /**
-     * Called when the log cannot be trimmed further, because copying its scheduled and half
-     * messages to the state would exceed their quota.
+     * Called when the log cannot be trimmed further. A trim first copies the affected scheduled and
+     * half messages to the state table, and the quota for those copies would be exceeded.
      *
      * @param copiedBytes the total size of the messages already copied
      */

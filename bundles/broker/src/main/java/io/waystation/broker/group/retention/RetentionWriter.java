@@ -40,15 +40,16 @@ import java.util.function.Supplier;
  */
 public final class RetentionWriter implements GroupFeature {
     /**
-     * Pause after a trim for disk space. Segments are deleted gradually, so the disk usage drops
-     * only later.
+     * Minimum delay after a trim that frees disk space before the next such trim. Segments are
+     * deleted gradually, so the disk usage drops only later.
      */
     private static final long DISK_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long EXPIRY_SCAN_NS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * Checkpoint interval. Regular checkpoints distinguish an idle group from one that was down.
+     * Interval between retention checkpoints. A recent checkpoint shows that a group without new
+     * messages was idle rather than down.
      */
     private static final long CHECKPOINT_MS = TimeUnit.MINUTES.toMillis(10);
 
@@ -84,7 +85,7 @@ public final class RetentionWriter implements GroupFeature {
     /** Whether {@link #check} runs at the next tick instead of at its regular interval. */
     private boolean isUrgent;
 
-    /** The parts of the group that retention works with. */
+    /** The components of the group that this writer depends on. */
     public record Parts(
             GroupState state,
             PendingState pending,
@@ -161,8 +162,8 @@ public final class RetentionWriter implements GroupFeature {
         isUrgent = false;
         report.reportIfDue();
         warn(limits);
-        // Skip this while an earlier write is uncommitted. The applied state does not reflect an
-        // uncommitted trim, so its deleted messages would be counted twice.
+        // Write no checkpoint or trim while an earlier write is uncommitted. The applied state does
+        // not reflect an uncommitted trim, so its deleted messages would be counted twice.
         if (writesInFlight == 0) {
             checkpointIfDue(limits.rules());
             enforce(limits);
@@ -175,7 +176,9 @@ public final class RetentionWriter implements GroupFeature {
         pipeline.completeAfterCommit(completion);
     }
 
-    /** Trims the log to the given position, as far as the holds allow. */
+    /**
+     * Trims the log to the given position, as far as the {@linkplain TrimHold trim holds} allow.
+     */
     void trim(long position, Completion completion) {
         boolean unused =
                 write(Math.min(position, store.status().appliedPosition()), Cause.OPERATOR, false);
@@ -318,7 +321,11 @@ public final class RetentionWriter implements GroupFeature {
         return true;
     }
 
-    /** Limits a trim by the holds, and by the scheduled and half messages that must be copied. */
+    /**
+     * Returns how far the log may be trimmed towards the target. The limits are the {@linkplain
+     * TrimHold trim holds}, and the size of the scheduled and half messages that must first be
+     * copied to the state table.
+     */
     private long allowed(long target, long trimmed, boolean isDiskPressure) {
         TrimHolds.Limit limit = holds.limit(target, isDiskPressure);
         holder = limit.holder();

@@ -38,9 +38,9 @@ public final class TrimHolds {
     }
 
     /**
-     * Sets the predicate that selects tracked topics. A feature consumes such a topic without
-     * consumer offsets and protects its messages with a hold, so retention does not count them as
-     * unread. The predicate is called on the group's executor.
+     * Sets the predicate that selects tracked topics. These are topics that a feature consumes
+     * without consumer offsets. The feature protects their messages with a trim hold, so retention
+     * does not count them as unread. The predicate is called on the group's executor.
      */
     public void setTrackedTopics(Predicate<String> topics) {
         trackedTopics = topics;
@@ -51,7 +51,10 @@ public final class TrimHolds {
         return trackedTopics.test(topic);
     }
 
-    /** Applies all holds to a trim. Call on the group's executor. */
+    /**
+     * Returns how far the registered holds allow the log to be trimmed towards the given position.
+     * Call it on the group's executor.
+     */
     public Limit limit(long wantedPosition, boolean isDiskPressure) {
         Limit limit = new Limit(wantedPosition, null);
         for (Map.Entry<String, TrimHold> hold : holds.entrySet()) {

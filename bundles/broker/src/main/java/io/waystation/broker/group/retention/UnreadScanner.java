@@ -64,8 +64,8 @@ final class UnreadScanner {
     }
 
     /**
-     * Returns the position of the oldest unread message, or the limit if that is lower; 0 if an
-     * index is damaged.
+     * Returns the log position of the oldest unread message, or {@code limit} if that is lower.
+     * Returns 0 if a queue index is damaged.
      */
     long firstPosition(long limit) {
         long first = limit;
@@ -114,8 +114,8 @@ final class UnreadScanner {
     }
 
     /**
-     * Logs a damaged index and continues, because the damage must not prevent the age and size
-     * limits from deleting its segment.
+     * Logs that a queue index is damaged, without failing. The damage must not prevent the age and
+     * size limits from deleting the affected segment.
      */
     private static void reportDamage(LaggingQueue queue, WaystationException e) {
         if (e.category() != WaystationException.Category.ERROR) {

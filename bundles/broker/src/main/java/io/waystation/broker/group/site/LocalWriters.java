@@ -9,7 +9,7 @@ import io.waystation.spi.replication.Replica;
  * from the other disaster-recovery site. Called on the group's executor.
  */
 public interface LocalWriters {
-    /** Starts writing. The entire log is applied at this point. */
+    /** Starts accepting local writes. The entire log is already applied when this is called. */
     void start(Replica replica, Term term);
 
     /** Proposes the open batch, and returns true if no batch is in flight. */
@@ -18,7 +18,10 @@ public interface LocalWriters {
     /** Stops writing, and refuses the commands in flight with the given reason. */
     void stop(String reason);
 
-    /** Reports that the site's role, the primary's address or the local master has changed. */
+    /**
+     * Reports a change of this site's disaster-recovery role, of the primary site's address or of
+     * the master at this site.
+     */
     void siteChanged();
 
     /** Reports that the replica has failed. */

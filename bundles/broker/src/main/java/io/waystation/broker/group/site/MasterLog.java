@@ -95,12 +95,18 @@ final class MasterLog implements MasterReplica {
                 environment.clock().monotonicNs(), state.point().position(), isIdle(), refusal);
     }
 
-    /** Returns why this master has been unable to write, or an empty string. Thread-safe. */
+    /**
+     * Returns why this master has been unable to write, or an empty string if its writes are not
+     * stalled. Thread-safe.
+     */
     String stallReason() {
         return progress.stallReason(environment.clock().monotonicNs());
     }
 
-    /** Starts a new epoch of the lineage with the next local record. */
+    /**
+     * Makes the next locally written record start a new epoch in the log's lineage (history of
+     * epochs).
+     */
     void startEpoch() {
         epochId = 0;
     }
@@ -144,7 +150,10 @@ final class MasterLog implements MasterReplica {
         proposedEnd = record.endPosition();
     }
 
-    /** Queues records that continue the log, and completes the result when all are applied. */
+    /**
+     * Queues records to be appended at the end of the log, and completes {@code result} when all of
+     * them are applied.
+     */
     void submit(List<BatchRecord> records, CompletableFuture<LogPoint> result) {
         if (submissions.size() == SUBMISSIONS_MAX) {
             throw new WaystationException(
@@ -167,7 +176,10 @@ final class MasterLog implements MasterReplica {
         schedule();
     }
 
-    /** Fails all submissions; records that are already proposed may still commit. */
+    /**
+     * Fails all pending calls to {@link #submit}. Records that are already proposed may still
+     * commit.
+     */
     void abort(WaystationException cause) {
         queued.clear();
         while (!submissions.isEmpty()) {

@@ -14,8 +14,8 @@ public interface MasterReplica extends Replica {
     long delayNs();
 
     /**
-     * Returns the lineage epoch id for the next record, or 0 if lineage tracking is not enabled at
-     * all sites yet.
+     * Returns the id that the next record carries to identify its epoch in the log's lineage
+     * (history of epochs). Returns 0 if lineage tracking is not enabled at all sites yet.
      */
     long epochId();
 }

@@ -116,11 +116,12 @@ final class SiteCommands implements SiteAuthority {
         Check.input(
                 promotion.nextEpoch() > last.number(), "The new epoch must have a higher number");
         long end = state.point().position();
-        // Find the highest position known to be in use. A stale log stores the other site's epoch,
-        // whose start position lies beyond the end of this log.
+        // Find the highest log position known to be in use. This can be the start of the last site
+        // epoch: a log that is marked as stale stores the other site's epoch, which starts beyond
+        // the end of this log.
         long used = Math.max(end, Math.max(last.position(), promotion.knownPosition()));
-        // Skip one failover gap for the new epoch, and one for each epoch that this log has missed,
-        // because each of those may have started with a gap too.
+        // Skip FAILOVER_GAP positions for the new site epoch. Skip as many again for each epoch
+        // that this log has missed, because each of those may have started with a gap too.
         long gaps =
                 used == 0 && promotion.nextEpoch() == 1 ? 0 : promotion.nextEpoch() - last.number();
         Check.input(gaps < (Long.MAX_VALUE - used) / FAILOVER_GAP, "The log has no positions left");

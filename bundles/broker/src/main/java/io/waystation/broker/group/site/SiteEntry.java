@@ -35,7 +35,7 @@ public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
         return new SiteEntry(epoch, false, -1);
     }
 
-    /** Returns the entry of a record, or null if the record has none. */
+    /** Returns the {@code SITE} entry in a record, or null if the record has none. */
     public static @Nullable SiteEntry in(BatchRecord record) {
         if (!record.contains(EntryKind.SITE)) {
             return null;
@@ -86,8 +86,8 @@ public record SiteEntry(SiteEpoch epoch, boolean isStale, long divergence) {
     }
 
     /**
-     * Returns the record that appends this entry to a log, with a position gap if the epoch starts
-     * after the end of the log.
+     * Returns a record that appends this entry to a log. If the site epoch starts after the end of
+     * the log, the record leaves a gap in the log positions.
      */
     BatchRecord toRecord(long logEnd, long timeMs, long epochId) {
         long position = isStale ? logEnd : epoch.position();

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether this site may serve a group, based on the log, the settings and the DR link's
- * reports. Changed on the group's executor; readable on any thread.
+ * Decides whether this disaster-recovery site may serve a group. The decision is based on the
+ * group's log, the node's settings and the reports of the link to the other site. Changed on the
+ * group's executor; readable on any thread.
  */
 public final class SiteFence {
     private final SiteState state;
@@ -39,19 +40,22 @@ public final class SiteFence {
         this.clock = clock;
     }
 
-    /** Applies the node's settings. Call it before a strategy is attached. */
+    /**
+     * Applies the node's disaster-recovery settings. Call it before a replication strategy is
+     * attached.
+     */
     public void configure(SiteSetup settings) {
         setup = settings;
         waitUntilNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(settings.startupWaitMs());
         isWaitingForPeer = settings.hasPeer();
     }
 
-    /** Returns the node's settings. */
+    /** Returns the node's disaster-recovery settings. */
     public SiteSetup setup() {
         return setup;
     }
 
-    /** Returns the role of this site. */
+    /** Returns this site's disaster-recovery role for the group. */
     public SiteRole role() {
         SiteEntry entry = state.entry();
         SiteEpoch epoch = entry.epoch();
@@ -75,7 +79,10 @@ public final class SiteFence {
         return role == SiteRole.PRIMARY || role == SiteRole.UNLINKED;
     }
 
-    /** Returns whether this site wrote the record at a position, in the current epoch. */
+    /**
+     * Returns whether the record at a log position was written by this site during the current site
+     * epoch.
+     */
     public boolean hasWritten(long position) {
         SiteEpoch epoch = state.epoch();
         return !epoch.isLinked()
@@ -96,7 +103,7 @@ public final class SiteFence {
         return peer.primaryZone;
     }
 
-    /** Returns why clients may not read here, or null if they may. */
+    /** Returns why clients may not read the group's messages on this node, or null if they may. */
     public @Nullable String readRefusal() {
         ReadLease lease = readLease;
         return !isMaster.getAsBoolean() && isValid(lease.epoch, lease.untilNs)
@@ -128,8 +135,8 @@ public final class SiteFence {
     }
 
     /**
-     * Returns the degree of throttling for a log of this size, from 0 at the throttling threshold
-     * to 1 at the limit.
+     * Returns how strongly to throttle local writes when the log's byte count has the given value.
+     * The result rises from 0 at the throttling threshold to 1 at {@link #bytesLimit}.
      */
     double throttling(long bytes) {
         SiteAuthority.Permit held = permit;
@@ -171,7 +178,10 @@ public final class SiteFence {
                 : "this site has no lease from the witness or the other site";
     }
 
-    /** Returns the highest {@link LogPoint#bytes} that local writes may reach. */
+    /**
+     * Returns the limit that the disaster-recovery link sets on local writes, as the highest
+     * allowed value of {@link LogPoint#bytes}.
+     */
     long bytesLimit() {
         SiteAuthority.Permit held = permit;
         return held.epoch() == state.epoch().number() ? held.bytesLimit() : Long.MAX_VALUE;
@@ -205,10 +215,12 @@ public final class SiteFence {
     }
 
     /**
-     * Returns whether the startup wait for the other site has timed out. It never times out if a
-     * disaster-recovery witness is configured and the log is not linked to the other site. Such a
-     * log needs no lease, so only this wait stops it from being written. It may be an empty disk or
-     * an old backup that replaced a linked log, and the mirror may have been promoted since.
+     * Returns whether this site has waited long enough at startup for contact with the other site.
+     *
+     * <p>The wait never times out if a disaster-recovery witness is configured and the log is not
+     * linked to the other site. Such a log needs no lease from the witness, so only this wait
+     * prevents writes to it. The log may come from an empty disk or an old backup that replaced a
+     * linked log, and the mirror site may have been promoted since.
      */
     private boolean hasWaitedEnough() {
         return clock.monotonicNs() - waitUntilNs >= 0

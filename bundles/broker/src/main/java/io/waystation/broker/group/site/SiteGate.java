@@ -60,7 +60,7 @@ public final class SiteGate {
         this.authority = new SiteCommands(this, environment, executor, writers);
     }
 
-    /** Returns the applied site state. Thread-safe. */
+    /** Returns the disaster-recovery state derived from the applied log. Thread-safe. */
     public SiteState state() {
         return state;
     }
@@ -70,7 +70,10 @@ public final class SiteGate {
         return fence;
     }
 
-    /** Returns the interface through which a DR link issues commands. Thread-safe. */
+    /**
+     * Returns the interface through which the link to the other disaster-recovery site issues
+     * commands. Thread-safe.
+     */
     public SiteAuthority authority() {
         return authority;
     }
@@ -94,8 +97,9 @@ public final class SiteGate {
     }
 
     /**
-     * Returns why this node would not accept writes as master, or an empty string. Besides the site
-     * fence, this covers a primary that makes no progress. Thread-safe.
+     * Returns why this node would not accept writes as master, or an empty string if it would. The
+     * reason is either that this site may not write, or that the primary's writes have stalled.
+     * Thread-safe.
      */
     public String unwritableReason() {
         return isStandby() ? refusal() : Objects.requireNonNullElse(fence.writeRefusal(), fault());
@@ -106,7 +110,9 @@ public final class SiteGate {
         return current == null || !state.epoch().isLinked() ? "" : current.stallReason();
     }
 
-    /** Checks whether a master can write. Call it about once a second. */
+    /**
+     * Checks whether this node's writes have stalled, if it is master. Call it about once a second.
+     */
     public void checkProgress() {
         MasterLog current = log;
         if (current != null) {
@@ -114,7 +120,10 @@ public final class SiteGate {
         }
     }
 
-    /** Starts a mastership. The entire log must already be applied. */
+    /**
+     * Called when this node becomes master. Starts the local writers if this site may write. The
+     * entire log must already be applied.
+     */
     public void begin(Replica replica, Term term) {
         log = new MasterLog(replica, term, this, environment, executor, writers::fail);
         update();
@@ -123,7 +132,7 @@ public final class SiteGate {
         }
     }
 
-    /** Ends a mastership. The caller stops the writers. */
+    /** Called when this node stops being master. The caller must stop the local writers. */
     public void end() {
         MasterLog ended = log;
         log = null;
@@ -135,8 +144,8 @@ public final class SiteGate {
     }
 
     /**
-     * Stops the writers if the site has lost the right to write. Call it before any
-     * acknowledgement.
+     * Stops the local writers if this site may no longer write. Call it before acknowledging any
+     * write to a client.
      */
     public void enforce() {
         if (isWriting && fence.writeRefusal() != null) {
@@ -144,7 +153,10 @@ public final class SiteGate {
         }
     }
 
-    /** Starts or stops the writers as needed. Call it after applying records, and periodically. */
+    /**
+     * Starts or stops the local writers, depending on whether this site may write. Call it after
+     * applying records, and periodically.
+     */
     public void update() {
         enforce();
         MasterLog current = log;

@@ -24,7 +24,7 @@ public record SiteSetup(
     /** The settings of a node without disaster recovery. */
     public static final SiteSetup NONE = new SiteSetup("", "", false, 0, false);
 
-    /** Creates settings that link all groups. */
+    /** Creates settings under which all groups are mirrored between the two sites. */
     public SiteSetup(
             String site,
             String initialPrimary,
@@ -34,7 +34,7 @@ public record SiteSetup(
         this(site, initialPrimary, hasPeer, startupWaitMs, requiresLease, Set.of());
     }
 
-    /** Returns whether a group takes part in the link. */
+    /** Returns whether a group is mirrored between the two sites. */
     public boolean links(GroupName group) {
         return groups.isEmpty() || groups.contains(group.value());
     }

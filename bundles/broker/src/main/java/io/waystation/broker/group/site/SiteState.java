@@ -36,7 +36,7 @@ public final class SiteState {
     private volatile SiteEntry entry = SiteEntry.NONE;
     private volatile LogPoint point;
 
-    /** Loads the state from a store. */
+    /** Loads the site epoch, the log lineage and the end of the applied log from a store. */
     public SiteState(GroupStore store) {
         lineage = new LineageState(store);
         long position = store.status().appliedPosition();
@@ -55,12 +55,12 @@ public final class SiteState {
         return entry;
     }
 
-    /** Returns the current epoch. */
+    /** Returns the current site epoch, which names the group's primary site. */
     public SiteEpoch epoch() {
         return entry.epoch();
     }
 
-    /** Returns the lineage of the applied log. */
+    /** Returns the lineage (history of epochs) of the applied log. */
     public Lineage lineage() {
         return lineage.get();
     }
@@ -83,7 +83,9 @@ public final class SiteState {
                 : CompletableFuture.completedFuture(now);
     }
 
-    /** Applies a committed record. */
+    /**
+     * Updates the lineage, the site epoch and the end of the applied log from a committed record.
+     */
     public void apply(BatchRecord record, StateChanges changes) {
         lineage.apply(record, changes);
         SiteEntry found = SiteEntry.in(record);

@@ -40,7 +40,7 @@ final class WriteProgress {
         }
     }
 
-    /** Returns why the master cannot write, or an empty string. */
+    /** Returns why the master cannot write, or an empty string if its writes are not stalled. */
     String stallReason(long nowNs) {
         return nowNs - writableNs < TimeUnit.SECONDS.toNanos(TIMEOUT_S)
                 ? ""

@@ -10,8 +10,8 @@ import java.util.Iterator;
 import java.util.TreeSet;
 
 /**
- * An in-memory window over the earliest pending messages, ordered by due time. Later messages,
- * however many, are only in the state table. Confined to the group's executor.
+ * An in-memory cache of the scheduled or half messages that are due first, ordered by due time. All
+ * later messages are kept only in the state table. Confined to the group's executor.
  */
 public final class DueWindow {
     private static final int SIZE = 4096;

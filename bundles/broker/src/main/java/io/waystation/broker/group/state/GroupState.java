@@ -39,8 +39,8 @@ public final class GroupState {
     private static final int KIND_MAX = 62;
 
     /**
-     * The supported entry kinds above {@link EntryKind#HOLE}. All kinds up to and including that
-     * one are supported.
+     * The supported entry kinds whose number is higher than {@link EntryKind#HOLE}. All kinds up to
+     * and including {@code HOLE} are supported too.
      */
     private static final Set<Integer> LATER_KINDS =
             Set.of(

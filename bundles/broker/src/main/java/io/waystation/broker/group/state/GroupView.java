@@ -53,8 +53,8 @@ public final class GroupView {
     }
 
     /**
-     * Returns a version that increases with each change to a topic or consumer group. A caller that
-     * reads the version before the settings misses no change.
+     * Returns a version number that increases with each change to a topic or consumer group. To
+     * detect every change, read the version before reading the settings.
      */
     public long settingsVersion() {
         return Math.max(startPosition, state.settingsPosition());

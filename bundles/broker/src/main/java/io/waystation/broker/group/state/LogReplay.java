@@ -8,7 +8,8 @@ import io.waystation.spi.store.GroupStore;
 import java.util.List;
 
 /**
- * Applies frames that are known to be committed to a store that no group uses yet. Not thread-safe.
+ * Applies committed log frames to a store before a group engine starts using that store. Not
+ * thread-safe.
  */
 public final class LogReplay {
     private final MessageLog log;
@@ -24,8 +25,8 @@ public final class LogReplay {
     }
 
     /**
-     * Appends and applies a frame unless the log has its index. Fails as {@link
-     * MessageLog#append(List)} does.
+     * Appends and applies a frame, unless the log already contains a frame with that index. Throws
+     * the same exceptions as {@link MessageLog#append(List)}.
      */
     public void add(LogFrame frame) {
         if (frame.index() > log.bounds().lastIndex()) {

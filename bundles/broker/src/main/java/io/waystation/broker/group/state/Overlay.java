@@ -125,8 +125,8 @@ public final class Overlay {
     }
 
     /**
-     * Returns the first offset that POP has not delivered yet, or null if POP has no position in
-     * this queue.
+     * Returns the first offset in a queue that POP has not delivered to a consumer group yet, or
+     * null if no such offset is recorded.
      */
     public @Nullable Long popNext(QueueKey key) {
         if (hasUnappliedPop(key)) {
@@ -168,8 +168,8 @@ public final class Overlay {
     }
 
     /**
-     * Returns whether the message at a position is no longer pending because of an entry that is
-     * not applied yet.
+     * Returns whether an entry that is not applied yet resolves the scheduled or half message at a
+     * position, so that it is no longer pending.
      */
     public boolean isEnded(long position) {
         return pending.contains(position) && pending.get(position) == null;
@@ -230,7 +230,10 @@ public final class Overlay {
         pending.put(pendingPosition, due, position);
     }
 
-    /** Returns the topic prepared for writing, or null if no topic has this name. */
+    /**
+     * Returns the named topic with the cached data that writing to it needs, or null if there is no
+     * such topic.
+     */
     public @Nullable WritableTopic open(String name) {
         WritableTopic open = openTopics.get(name);
         if (open == null) {
@@ -244,7 +247,10 @@ public final class Overlay {
         return open;
     }
 
-    /** Returns the cursor of a queue, and records that the given batch writes to the queue. */
+    /**
+     * Returns the cursor that assigns a queue's offsets, and records that the given batch writes to
+     * the queue.
+     */
     public QueueCursor cursor(WritableTopic topic, int queueId, long batchNumber) {
         QueueCursor cursor = topic.queue(queueId);
         if (cursor == null) {

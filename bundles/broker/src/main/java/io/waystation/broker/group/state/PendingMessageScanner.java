@@ -43,7 +43,10 @@ final class PendingMessageScanner {
         return scanner.scanned > SCANNED_MAX ? -1 : scanner.found;
     }
 
-    /** Returns the first half message that matches, among the first 100,000, or null. */
+    /**
+     * Returns the first half message that matches the predicate, or null if there is none. Only the
+     * first 100,000 half messages are examined.
+     */
     static @Nullable ByteBuffer findHalf(GroupStore store, Predicate<ByteBuffer> matches) {
         List<Long> positions = new ArrayList<>();
         byte[] prefix = {StateKeys.HALF};

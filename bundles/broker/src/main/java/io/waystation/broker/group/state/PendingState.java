@@ -32,8 +32,8 @@ public final class PendingState {
     private final DueWindow halves;
 
     /**
-     * Positions of the messages that stop being pending with the record that is being applied. The
-     * state table still contains them.
+     * The log positions of the scheduled and half messages that the record being applied resolves.
+     * The state table still contains these messages.
      */
     private final Set<Long> endedInRecord = new HashSet<>();
 
@@ -123,8 +123,8 @@ public final class PendingState {
     }
 
     /**
-     * Returns how far one trim can advance towards the given position, given the pending messages
-     * that it must copy.
+     * Returns how far one trim can advance towards the given position. The trim is limited by the
+     * size of the pending messages that it must copy to the state table.
      *
      * @param bytesMax the maximum number of bytes to copy in this trim, unless a single message is
      *     larger

@@ -31,7 +31,10 @@ public final class PopState {
     private int deliveryCount;
     private Listener listener = (key, isReset) -> {};
 
-    /** Notified while an entry is applied that changes the open deliveries of a queue. */
+    /**
+     * A listener that is notified when a log entry being applied changes the open POP deliveries of
+     * a queue.
+     */
     public interface Listener {
         void changed(QueueKey key, boolean isReset);
     }
@@ -174,8 +177,8 @@ public final class PopState {
     }
 
     /**
-     * Settles receipts, and updates the consumer offset once for each run of receipts from the same
-     * queue.
+     * Settles the deliveries listed in a log entry. It updates the consumer offset once for each
+     * sequence of consecutive deliveries from the same queue.
      */
     private final class SettlementApplier implements PopCodec.ReceiptVisitor {
         private final StateChanges changes;
