@@ -73,8 +73,8 @@ public final class ApiClient implements AutoCloseable {
     }
 
     private String localKey(Path dataDirectory) {
-        // Wait for a response before reading the key file. A node writes a new key at each start,
-        // and does so before it responds to any request.
+        // Wait until the node responds before reading its key file. A node writes a new key at each
+        // start, and does so before it responds to any request.
         HttpResponse<String> unused =
                 exchange(HttpRequest.newBuilder(URI.create(url + "/health/live")));
         try {
@@ -109,7 +109,7 @@ public final class ApiClient implements AutoCloseable {
         return client.signIn(() -> Map.of("name", name, "password", password));
     }
 
-    /** Uses a long-lived API token instead of signing in. */
+    /** Creates a client that authenticates with a long-lived API token instead of signing in. */
     public static ApiClient withToken(String url, String token, Duration timeout) {
         return withToken(url, token, timeout, null);
     }
@@ -146,7 +146,7 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    /** Encodes a name for a path or a query. */
+    /** URL-encodes a name for use in a request's path or query string. */
     public static String encoded(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Configures TLS for tools that run on a node's machine. It trusts the certificates in the node's
- * data directory. The files are read for each connection, because they change while the node runs.
- * Thread-safe.
+ * The TLS trust configuration for command-line tools that run on a node's machine. It trusts the
+ * certificates in the given node data directories. The certificate files are read for each
+ * connection, because they change while a node runs. Thread-safe.
  */
 public record LocalTrust(List<Path> dataDirectories) {
     private static final String CLUSTER = "tls/local-trust.pem";

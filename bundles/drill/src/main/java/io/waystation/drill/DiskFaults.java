@@ -14,8 +14,8 @@ import java.util.List;
  */
 final class DiskFaults {
     /**
-     * The text by which messages are located in the data files: the character that ends a drill
-     * message's label, followed by the start of its padding.
+     * The search text that locates drill messages in a node's data files. It is the delimiter that
+     * ends a message's label, followed by the first characters of the padding.
      */
     private static final String MESSAGE_TEXT = "|xxxxxxxx";
 

@@ -43,7 +43,10 @@ public final class Drill {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
-    /** How long all cores are kept busy before and after a stall. */
+    /**
+     * How long all CPU cores are kept busy before and after a stall fault, which briefly pauses a
+     * node.
+     */
     private static final Duration CPU_LOAD_DURATION = Duration.ofSeconds(10);
 
     private static final Duration CONSUME_TIMEOUT = Duration.ofMinutes(2);
@@ -128,8 +131,9 @@ public final class Drill {
                 }
                 Fault fault = options.faults().get(i % options.faults().size());
                 if (sites == null) {
-                    // Rebalance the masters now. The cluster would do so automatically, but only
-                    // after it has been stable for some minutes.
+                    // Rebalance the broker group masters across the nodes before each round. The
+                    // cluster would do so automatically, but only after it has been stable for some
+                    // minutes.
                     cluster.rebalanceMasters(RECOVERY_TIMEOUT);
                     round(i, fault);
                 } else {
@@ -152,7 +156,8 @@ public final class Drill {
     }
 
     private Waystation connect() {
-        // Refresh routes often, so that the client uses a recovered group without delay.
+        // Refresh topic routes often, so that the client sends to a recovered broker group without
+        // delay.
         return Waystation.connect(
                 ClientOptions.of(cluster.nameServers())
                         .tls(cluster.clientTls())
@@ -165,8 +170,8 @@ public final class Drill {
     }
 
     /**
-     * Tries to create the topic, which can fail because an overloaded machine causes occasional
-     * elections.
+     * Tries to create the drill's topic. This can fail, because an overloaded machine causes
+     * occasional elections.
      *
      * @return an empty string on success, otherwise the reason for the failure
      */
@@ -181,7 +186,8 @@ public final class Drill {
     }
 
     /**
-     * Returns the fault's target node, after moving masters until their placement suits the fault.
+     * Returns the node into which to inject a fault. If no master is on a node that suits the
+     * fault, moves a master first and selects again.
      */
     private String target(Fault fault) {
         for (int i = 0; i < TARGET_ATTEMPTS_MAX; i++) {
@@ -210,7 +216,7 @@ public final class Drill {
         }
         Round round = inject(fault, node);
         if (!FAULTS_WITHOUT_FAILOVER.contains(fault)) {
-            // Sends must resume through a failover, before the node returns.
+            // Require sends to resume through a failover, before the fault is repaired.
             awaitSends(round);
         }
         if (fault.isNetworkFault() && !cluster.nameServerListsTopic(TOPIC, node)) {
@@ -320,8 +326,8 @@ public final class Drill {
     }
 
     /**
-     * Waits for further acknowledgements. Their number is the configured send rate multiplied by
-     * the given time.
+     * Waits until as many more sends have been acknowledged as the configured send rate produces in
+     * {@code ms} milliseconds.
      */
     private void awaitAcknowledged(int ms) {
         long target = history.acknowledgedCount() + options.ratePerSecond() * (long) ms / 1_000;

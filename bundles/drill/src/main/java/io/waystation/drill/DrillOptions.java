@@ -14,7 +14,8 @@ import java.util.List;
  *     them
  * @param ratePerSecond the total send rate of all producers, in messages per second
  * @param timeLimit the time after which no further round starts
- * @param siteLossBytesMax the nodes' {@code dr.lag.bytesMax}
+ * @param siteLossBytesMax the maximum number of bytes that a site failover may lose, which is the
+ *     nodes' {@code dr.lag.bytesMax} setting
  */
 public record DrillOptions(
         ClusterPlan plan,

@@ -37,7 +37,8 @@ public record DrillReport(
     }
 
     /**
-     * Returns whether all guarantees of the strategy held and sending resumed after every fault.
+     * Returns whether all guarantees of the replication strategy held and sending resumed after
+     * every fault.
      */
     public boolean isGood() {
         return verdict.isGood(toleratedViolations())
@@ -45,8 +46,8 @@ public record DrillReport(
     }
 
     /**
-     * Returns the violations that the strategy permits. Under {@code async}, a master failure loses
-     * the messages that no slave has received.
+     * Returns the violations that the replication strategy permits. Under {@code async}, a master
+     * failure loses the messages that no slave has received.
      */
     private Set<Violation> toleratedViolations() {
         return options.plan().strategy().equals("async")

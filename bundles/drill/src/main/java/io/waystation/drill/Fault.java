@@ -46,7 +46,10 @@ public enum Fault {
         return description;
     }
 
-    /** Returns whether the fault requires two sites and a witness. */
+    /**
+     * Returns whether the fault requires a disaster recovery setup with two sites and a witness
+     * node.
+     */
     public boolean isSiteFault() {
         return switch (this) {
             case SWITCHOVER, SITE_KILL, SITE_CUT, LINK_CUT, WITNESS_CUT -> true;

@@ -109,8 +109,8 @@ final class FaultInjector {
     }
 
     /**
-     * Returns the nodes that share no broker group with the given node. The controller's voters can
-     * be placed on those nodes.
+     * Returns the nodes that share no broker group with the given node. The {@code cut-controller}
+     * fault requires the controller's voters to run on such nodes.
      */
     private List<String> nodesWithoutSharedGroup(String node) {
         List<ClusterPlan.Group> shared =

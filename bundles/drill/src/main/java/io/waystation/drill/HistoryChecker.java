@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks a history for violated guarantees. The result depends only on the history: the checker
- * uses no clock, cluster or threads.
+ * Checks a drill's history of sends and deliveries for violations of the delivery guarantees. The
+ * result depends only on the history: the checker uses no clock, cluster or threads.
  */
 final class HistoryChecker {
 
@@ -47,8 +47,8 @@ final class HistoryChecker {
      *
      * @param received the messages that the consumer group received during the faults
      * @param stored all messages in the topic at the end of the drill
-     * @param ordered the producers that sent each message only after the response to the previous
-     *     one
+     * @param ordered the producers that waited for the response to each send before starting the
+     *     next
      */
     static Verdict check(
             Collection<Send> sends,
@@ -112,8 +112,8 @@ final class HistoryChecker {
     }
 
     /**
-     * Reports unexpected duplicates and messages that were never sent, and returns the number of
-     * duplicates that retries explain.
+     * Reports unexpected duplicates and messages that were never sent. Returns the number of
+     * expected duplicates, which are those caused by producer retries.
      */
     private long checkDuplicates() {
         Map<MessageLabel, Send> byLabel = new HashMap<>();

@@ -1,9 +1,9 @@
 package io.waystation.drill;
 
 /**
- * The unique identifier of a drill message, with which the message body starts.
+ * The unique identifier of a drill message. Each message body starts with its label.
  *
- * @param sequence the message's number within its producer, in send order
+ * @param sequence the message's sequence number within its producer, in send order
  */
 public record MessageLabel(String producer, long sequence) {
 

@@ -10,9 +10,10 @@ import java.util.stream.Stream;
  * The interruption of sends that one fault caused.
  *
  * @param node the affected node, or an empty string for all nodes
- * @param ms the time from the fault to the first acknowledgement, in the affected group that
- *     recovered last. Only sends that started after the fault count; -1 if none was acknowledged
- * @param clientsMs the same measurement for each client type, counting sends to any group
+ * @param ms the time from the fault until every affected broker group had acknowledged a send that
+ *     started after the fault; -1 if a group acknowledged none
+ * @param clientsMs for each client type, the time from the fault until any group acknowledged such
+ *     a send
  */
 public record Outage(Fault fault, String node, long ms, Map<String, Long> clientsMs) {
 
@@ -53,7 +54,10 @@ public record Outage(Fault fault, String node, long ms, Map<String, Long> client
         return location != null && location.group().equals(group);
     }
 
-    /** Returns the longest time between two consecutive successes. */
+    /**
+     * Returns the longest interval between two consecutive successful operations, given their
+     * timestamps.
+     */
     static long longestGapMs(LongStream successesNs) {
         long[] sorted = successesNs.sorted().toArray();
         long longest = 0;

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 /** Injects and repairs faults that affect an entire site. Not thread-safe. */
 final class SiteFaults {
     /**
-     * The duration of a partition that must not cause a failover. It exceeds the site lease, so
-     * that a wrong failover has time to happen.
+     * The duration of a network partition that must not cause a site failover. It is longer than
+     * the primary site's lease, so that an erroneous failover would have time to occur.
      */
     private static final Duration TOLERATED_PARTITION = Duration.ofSeconds(15);
 
@@ -34,7 +34,7 @@ final class SiteFaults {
     private final Set<String> lostSites = new TreeSet<>();
 
     /**
-     * The body size of each message in each retained store, keyed by the store's id. A retained
+     * The body sizes of the messages in each retained store, keyed by the store's id. A retained
      * store is a replica's former store, which was quarantined when it was replaced.
      */
     private final Map<String, Map<ObservedMessage, Integer>> retained = new HashMap<>();
@@ -85,7 +85,8 @@ final class SiteFaults {
     }
 
     /**
-     * Repairs the fault and waits until the link works; fails if an unexpected failover happened.
+     * Repairs a site fault and waits until the disaster recovery link between the sites works.
+     * Fails if an unexpected failover happened.
      */
     void repair(Fault fault) {
         if (!movesPrimary(fault)) {
@@ -132,10 +133,10 @@ final class SiteFaults {
     }
 
     /**
-     * Describes each failover that lost more of a group's log than the recovery-point limit. Call
-     * it after {@link #quarantined}.
+     * Returns a description of each site failover that lost more than {@code limit} bytes of a
+     * broker group's log. Call it after {@link #quarantined}.
      *
-     * @param stored the messages that the groups have at the end
+     * @param stored the messages that the broker groups contain at the end of the drill
      */
     List<String> lossesAbove(long limit, List<ObservedMessage> stored) {
         Map<String, Long> losses = new TreeMap<>();
@@ -146,8 +147,8 @@ final class SiteFaults {
     }
 
     /**
-     * Returns the total body size of the lost messages in a retained store, which is a former store
-     * that was quarantined. Its size would overstate the loss, because it also holds messages that
+     * Returns the total body size of the lost messages in a replica's quarantined former store. The
+     * size of the whole store would overstate the loss, because the store also holds messages that
      * were mirrored to the other site.
      */
     static long lostBytes(Map<ObservedMessage, Integer> bodyBytes, List<ObservedMessage> stored) {

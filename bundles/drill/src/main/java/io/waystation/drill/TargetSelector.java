@@ -21,7 +21,8 @@ final class TargetSelector {
     /**
      * Creates a selector for a running cluster.
      *
-     * @param timeout the timeout for all groups to have a master, and for each hand-over
+     * @param timeout how long to wait for all broker groups to have a master, and for each transfer
+     *     of a master role
      */
     TargetSelector(LocalCluster cluster, RandomGenerator random, Duration timeout) {
         this.cluster = cluster;

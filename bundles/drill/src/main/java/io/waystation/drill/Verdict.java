@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The result of checking a history.
+ * The result of checking a drill's history of sends and deliveries.
  *
  * @param duplicates the number of duplicates caused by resends after a missing response, which
  *     at-least-once delivery permits
@@ -29,8 +29,8 @@ public record Verdict(
     }
 
     /**
-     * Returns a copy with violations that were detected outside the history. An empty list adds
-     * nothing.
+     * Returns a copy of this result with additional cases of a violation that the history check
+     * cannot detect. An empty list adds nothing.
      */
     Verdict with(Violation violation, List<String> cases) {
         Map<Violation, List<String>> all = new EnumMap<>(Violation.class);

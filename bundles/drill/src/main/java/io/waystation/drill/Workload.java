@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 /**
  * The drill's workload: producers and a consumer that record every operation in the history. The
  * ordered producers send one message at a time with an ordering key, and the pipelined producer
- * keeps many in flight. The send rate is limited, even after an outage.
+ * keeps many in flight. The send rate is limited, so producers do not burst after an outage.
  */
 final class Workload implements AutoCloseable {
 
@@ -55,8 +55,8 @@ final class Workload implements AutoCloseable {
     /**
      * Starts the producers and the consumer.
      *
-     * @param ratePerSecond the total send rate of the built-in producers, half of which is
-     *     pipelined
+     * @param ratePerSecond the total send rate of the built-in producers; the pipelined producer
+     *     sends half of it
      * @param externalProducers third-party producers by client type; each sends at the rate of one
      *     ordered producer
      */

@@ -109,7 +109,7 @@ class HistoryCheckerTest {
 
     @Test
     void detectsReorderingOnlyForOrderedProducers() {
-        // The eleventh message has a lower offset than the first.
+        // Violate the send order: store the eleventh message at a lower offset than the first.
         acknowledged(10, -1, false);
         stored.add(observed(10, -1));
         received.add(observed(10, -1));

@@ -8,18 +8,23 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
-/** This node's member of a Raft group. Thread-safe. */
+/**
+ * The local member (replica) of a Raft group that replicates commands to a state machine.
+ * Thread-safe.
+ */
 @ProviderType
 public interface RaftGroup extends AutoCloseable {
     /** The maximum size of a command. */
     int COMMAND_BYTES_MAX = 8 << 20;
 
     /**
-     * Proposes a command. It fails unless this member is the leader. Never blocks.
+     * Proposes a command for replication. The proposal fails unless this member is the leader.
+     * Never blocks.
      *
-     * @param command the bytes from its position to its limit, which are copied before this method
+     * @param command the serialized command, from the buffer's position to its limit; it is copied
+     *     before this method returns
+     * @param done receives the outcome; called once, on any thread, possibly before this method
      *     returns
-     * @param done called once, on any thread, possibly before this method returns
      */
     void propose(ByteBuffer command, ProposalListener done);
 
@@ -30,13 +35,13 @@ public interface RaftGroup extends AutoCloseable {
      */
     boolean isLeader();
 
-    /** Returns the current leader, or null if this member knows of none. */
+    /** Returns the current leader, or null if no leader is known. */
     @Nullable NodeId leader();
 
     /**
-     * Returns the nodes of the reachable members, including learners and this member, that are
-     * known to have the log up to the given index. The set is empty unless this member is the
-     * leader.
+     * Returns the nodes whose members are reachable and known to have replicated the log up to the
+     * given index. Learners and this member are included. The set is empty unless this member is
+     * the leader.
      */
     Set<NodeId> replicatedTo(long index);
 
@@ -53,8 +58,8 @@ public interface RaftGroup extends AutoCloseable {
     void handOver();
 
     /**
-     * Reports that a node has no member of this group, so that an election after a restart does not
-     * wait for it.
+     * Informs this member that another node has no member of this group. An election after a
+     * restart then does not wait for that node.
      */
     void reportEmpty(NodeId node);
 

@@ -10,10 +10,12 @@ import java.util.OptionalInt;
 public interface RaftGroups {
 
     /**
-     * Returns the member number that is stored in a directory, or empty if there is none yet.
-     * Blocks on disk I/O. Must not be called while the member is open.
+     * Returns the {@linkplain RaftMember#number member number} that is stored in a member's
+     * directory, or empty if there is none yet. Blocks on disk I/O. Must not be called while the
+     * member is open.
      *
-     * @throws io.waystation.spi.WaystationException in the same cases as {@link #open}
+     * @throws io.waystation.spi.WaystationException {@code ERROR} or {@code FATAL} if the directory
+     *     cannot be used, as described for {@link #open}
      */
     OptionalInt number(String name, Path directory);
 

@@ -14,19 +14,20 @@ import java.util.Set;
 public interface RaftLog extends AutoCloseable {
 
     /**
-     * Proposes a record. It fails unless this member is the leader. Never blocks. The records of
-     * one term commit in call order, and if one does not commit, no later one does.
+     * Proposes a record for replication. The proposal fails unless this member is the leader. Never
+     * blocks. The records of one term commit in call order, and if one does not commit, no later
+     * one does.
      *
      * @param term the term from {@link RaftLogListener#leaderStarted}; the record is not appended
      *     in any other term
-     * @param record must start at the end position of the previous record; it is copied before this
-     *     method returns
+     * @param record the record, which must start at the log position where the previous record
+     *     ends; it is copied before this method returns
      * @throws io.waystation.spi.WaystationException {@code RETRY} if the record was rejected;
      *     nothing was appended
      */
     void propose(long term, BatchRecord record);
 
-    /** Returns the current leader, or null if this member knows of none. */
+    /** Returns the current leader, or null if no leader is known. */
     @Nullable NodeId leader();
 
     /**
@@ -42,8 +43,9 @@ public interface RaftLog extends AutoCloseable {
     Map<NodeId, Long> followers();
 
     /**
-     * Returns the voters that did not respond in time when this member waited for them after its
-     * restart. A voter is removed from the set when it connects.
+     * Returns the voters that were absent from the election after this member restarted. A
+     * restarted member waits a limited time for the other voters before it votes; these are the
+     * ones that did not respond. A voter is removed from the set when it connects.
      */
     Set<NodeId> missingAtElection();
 

@@ -26,17 +26,17 @@ public interface RaftLogListener {
     void leaderStarted(long term);
 
     /**
-     * Called when this member stops being the leader. This is not a fence: another leader may have
-     * started before this call. Pending proposals may or may not commit.
+     * Called when this member stops being the leader. This call provides no fencing: another leader
+     * may already have started. Pending proposals may or may not commit.
      */
     void leaderStopped();
 
     /**
      * Returns whether the listener has processed the latest {@link #leaderStarted} and {@link
-     * #leaderStopped} calls. {@link RaftLog#propose} rejects a record while this method returns
-     * false. Checking the term is not enough: a leader resumes in the same term after a failed
-     * leadership transfer, so a stale proposal can have the current term but the wrong log
-     * position.
+     * #leaderStopped} calls. {@link RaftLog#propose} rejects records while this method returns
+     * false. Checking the term would not be enough, because a leader resumes in the same term after
+     * a failed leadership transfer. A stale proposal can then have the current term but the wrong
+     * log position.
      */
     boolean isUpToDate();
 
@@ -52,9 +52,10 @@ public interface RaftLogListener {
     void rebuildRequired(NodeId leader);
 
     /**
-     * Called before frames that may have been acknowledged are discarded because they conflict with
-     * the leader's log. Either they predate the group, or the leader was elected without this
-     * member after a restart. The frames remain readable until this method returns. May block.
+     * Called before this member truncates log frames that conflict with the leader's log but may
+     * have been acknowledged. This happens if the frames were written before the Raft group
+     * started, or if the leader was elected without this member after a restart. The frames remain
+     * readable until this method returns. May block.
      *
      * @param lastIndexKept the last index that remains in the log
      * @throws WaystationException if the frames must not be discarded; this member then fails

@@ -8,19 +8,19 @@ import io.waystation.spi.log.MessageLog;
 import java.util.List;
 
 /**
- * The options for a Raft member whose log the caller owns. Frames that were written before the
- * group started are kept up to the known commit index. Later ones are truncated if they conflict
- * with the leader's log.
+ * The options for a Raft member that runs on a log owned by the caller. The log may contain frames
+ * from before the Raft group started. Those up to {@code committedIndex} are kept, and later ones
+ * are truncated if they conflict with the leader's log.
  *
  * @param name the group name, as in {@link RaftGroupOptions}; it may equal the name of a {@link
  *     RaftGroup}
  * @param self this node's member, whose number must match {@link RaftLogs#memberNumber}. If the log
- *     has no member number yet, 0 founds a group and any other number joins an existing one
+ *     has no member number yet, 0 bootstraps a new group and any other number joins an existing one
  * @param voters the initial voters; after the first start, the membership is read from the log
- * @param baseTerm the base term, which all terms of the group exceed, or {@link Term#NONE} if the
- *     group started with its log. Groups with different base terms are distinct, even if they have
- *     the same name
- * @param committedIndex the known commit index from before the group started
+ * @param baseTerm the term after which the group's terms start, or {@link Term#NONE} if the log has
+ *     been replicated with Raft from the beginning. Groups with different base terms are distinct,
+ *     even if they have the same name
+ * @param committedIndex the highest index that was known to be committed before the group started
  * @param log the log, which must fsync frames before it reports them as durable
  */
 public record RaftLogOptions(

@@ -7,7 +7,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.OptionalInt;
 
-/** Runs Raft on logs that the caller owns. Thread-safe. */
+/** Opens Raft members that replicate a message log owned by the caller. Thread-safe. */
 @ProviderType
 public interface RaftLogs {
 
@@ -20,15 +20,17 @@ public interface RaftLogs {
      */
     OptionalInt memberNumber(MessageLog log, Term baseTerm);
 
-    /** Returns whether the log's member has ever voted or seen an election term. */
+    /**
+     * Returns whether the Raft member that uses this log has ever voted or seen an election term.
+     */
     boolean hasVoted(MessageLog log);
 
     /**
-     * Opens and starts this node's member of a group, which becomes the log's only writer. Blocks
-     * on disk I/O. The caller must close the member before it closes the log.
+     * Opens and starts this node's member of a group. The member becomes the log's only writer.
+     * Blocks on disk I/O. The caller must close the member before it closes the log.
      *
-     * @throws io.waystation.spi.WaystationException {@code ERROR} if the log's content was not
-     *     written by a member of such a group
+     * @throws io.waystation.spi.WaystationException {@code ERROR} if the log's existing content was
+     *     not written by a Raft member
      */
     RaftLog open(RaftLogOptions options, RaftLogListener listener);
 }

@@ -33,8 +33,8 @@ public interface RaftStateMachine {
     void leaderStarted(long term);
 
     /**
-     * Called when this member stops being the leader. This is not a fence: another leader may have
-     * started before this call. Pending commands may or may not commit.
+     * Called when this member stops being the leader. This call provides no fencing: another leader
+     * may already have started. Pending commands may or may not commit.
      */
     void leaderStopped();
 

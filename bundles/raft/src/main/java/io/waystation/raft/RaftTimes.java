@@ -23,7 +23,10 @@ public record RaftTimes(
      */
     public static final RaftTimes DEFAULT = new RaftTimes(700, 400, 600, 20);
 
-    /** The default of the setting {@code controller.recoveryWaitMs}. */
+    /**
+     * The default of {@code controller.recoveryWaitMs}: how long a restarted member waits for
+     * missing voters before it votes without them.
+     */
     public static final int RECOVERY_WAIT_MS = 30_000;
 
     public RaftTimes {

@@ -45,7 +45,10 @@ public final class MemoryNetwork implements AutoCloseable {
         }
     }
 
-    /** Delivers a stale connection event for the given node to all other nodes. */
+    /**
+     * Notifies all other nodes that the given node has connected, even if it has not. This
+     * simulates a connection event that arrives late.
+     */
     public void deliverStaleConnect(NodeId id) {
         for (Node other : nodes.values()) {
             other.ends.values().stream()

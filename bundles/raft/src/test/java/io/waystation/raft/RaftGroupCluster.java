@@ -98,7 +98,10 @@ final class RaftGroupCluster implements AutoCloseable {
         }
     }
 
-    /** Copies a directory of this group, such as a closed member's. */
+    /**
+     * Copies a subdirectory of this group's test directory, such as the data directory of a closed
+     * member.
+     */
     void copy(String from, String to) throws IOException {
         Path source = directory.resolve(from);
         try (Stream<Path> files = Files.walk(source)) {

@@ -181,8 +181,8 @@ final class RaftLogCluster implements AutoCloseable {
     }
 
     /**
-     * One member, which records the texts that it has applied, including those that its store kept
-     * from earlier runs.
+     * A member of the test group. It records the text of each record that it has applied, including
+     * the records already in its store at startup.
      */
     final class LogMember implements RaftLogListener, AutoCloseable {
         private final NodeId id;

@@ -52,8 +52,9 @@ class RaftLogTest {
     }
 
     /**
-     * A restored or copied log already has a term. If that term counted as a vote, the other nodes
-     * would join as new members instead of founding the group, and no majority could form.
+     * A restored or copied log already has a term. If that term were treated as evidence of a vote,
+     * the other nodes would join as new members instead of bootstrapping the group, and no majority
+     * could form.
      */
     @Test
     void theTermOfAnAdoptedLogIsNotAVote(@TempDir Path directory) {
@@ -297,8 +298,8 @@ class RaftLogTest {
     }
 
     /**
-     * Removes one voter that is neither the leader nor {@code staying}, and returns the remaining
-     * voters other than {@code staying}.
+     * Removes from the group one voter that is neither the leader nor {@code staying}. Returns the
+     * remaining voters, excluding {@code staying}.
      */
     private static List<NodeId> removeOne(RaftLogCluster members, RaftMember staying) {
         RaftMembers left =
@@ -356,7 +357,8 @@ class RaftLogTest {
     }
 
     /**
-     * Writes and trims until every member except the given one has trimmed the current last index.
+     * Writes records and trims the logs until the leader's current last index has been trimmed on
+     * every member except {@code excluded}.
      */
     private static void trim(
             RaftLogCluster members, List<String> acknowledged, LogMember excluded) {

@@ -43,8 +43,8 @@ class RaftPowerCutTest {
     private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
 
     /**
-     * The number of disk images for the fault-injection test. With only a few, detecting the fault
-     * would depend on the I/O pattern of the run.
+     * The number of post-crash disk images to check in the test that injects a durability fault.
+     * With only a few images, detecting the fault would depend on the I/O pattern of the run.
      */
     private static final int IMAGES_WITH_FAULT = 100;
 
@@ -114,10 +114,11 @@ class RaftPowerCutTest {
     }
 
     /**
-     * Simulates power failures at seeded random points.
+     * Simulates power failures after randomly chosen disk operations, using a fixed seed, and
+     * checks recovery from each resulting disk image.
      *
-     * @return the first problem, or an empty string if every image recovered exactly the expected
-     *     records
+     * @return a description of the first failure, or an empty string if the group recovered exactly
+     *     the expected records from every image
      */
     private static String firstProblem(int images, Predicate<DiskOperation> dropped)
             throws IOException {
@@ -147,8 +148,8 @@ class RaftPowerCutTest {
     }
 
     /**
-     * Starts a group on the given disks and checks that it has the acknowledged records and at most
-     * one more. Returns the problem, or an empty string.
+     * Starts a Raft group on the given disk images and checks that it has the acknowledged records
+     * and at most one more. Returns a description of the failure, or an empty string on success.
      */
     private static String problem(Path disks, int acknowledged) {
         try (RaftLogCluster members = new RaftLogCluster(disks, QUICK)) {

@@ -29,9 +29,9 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     /**
-     * The offset of a node's broker port from its first port in a cluster that the first release
-     * created. That release did not store the broker port, and reserved no API or VIP ports before
-     * it.
+     * The distance from a node's first port to its broker port in clusters created by the first
+     * Waystation release. That release did not store the broker port, and reserved no API or VIP
+     * ports below it.
      */
     private static final int FIRST_RELEASE_BROKER_OFFSET = 4;
 
@@ -135,14 +135,17 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
                         .toList());
     }
 
-    /** Returns a copy with an additional node, which has no replicas yet. */
+    /** Returns a copy of this cluster state with an additional node, which has no replicas yet. */
     ClusterFile withAddedNode(ClusterNode node) {
         List<ClusterNode> more = new ArrayList<>(nodes);
         more.add(node);
         return new ClusterFile(plan.withNodes(more.size()), secret, more);
     }
 
-    /** Returns the settings file of a joining node, which lists only the first node as its peer. */
+    /**
+     * Returns the content of the settings file for a node that joins the cluster. The file lists
+     * only the cluster's first node as a peer.
+     */
     String settingsOfJoining(ClusterNode node) {
         return new ClusterFile(plan.withNodes(1), secret, List.of(nodes.getFirst(), node))
                 .settingsOf(node);

@@ -15,9 +15,11 @@ import java.time.Duration;
  * @param home the node's home directory
  * @param host the node's IP address
  * @param firstPort the first of the node's consecutive ports: name server, route exchange,
- *     inter-node transport, console, API, two VIP ports, then one for each group
- * @param brokerPort the port of the first group
- * @param process the most recently started process, or null if the node has never been started
+ *     inter-node transport, console, API, two ports for RocketMQ's VIP channel, then one for each
+ *     broker group
+ * @param brokerPort the client port of the node's first broker group
+ * @param process the node's most recently started process, or null if the node has never been
+ *     started
  */
 record ClusterNode(
         String name,
@@ -30,10 +32,16 @@ record ClusterNode(
     /** The address of nodes that have no network namespace of their own. */
     static final String LOOPBACK = "127.0.0.1";
 
-    /** The number of a node's ports that precede the ports of its groups. */
+    /**
+     * The number of ports that every node uses for its own services. The ports of its broker groups
+     * follow them.
+     */
     static final int FIXED_PORTS = 7;
 
-    /** The timeout of API requests, which is long enough for a hand-over. */
+    /**
+     * The timeout of API requests. It is long enough for a request that transfers a group's master
+     * role.
+     */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(10);
 
     /** Creates a node that has never been started. */
@@ -122,7 +130,7 @@ record ClusterNode(
         return home.resolve("log").resolve("output.log");
     }
 
-    /** Creates the directories and the settings file. */
+    /** Creates the node's home directory, with its subdirectories and its settings file. */
     void createHome(String settings) {
         try {
             Path etc = Files.createDirectories(home.resolve("etc"));

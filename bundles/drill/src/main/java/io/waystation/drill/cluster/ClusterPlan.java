@@ -22,10 +22,16 @@ public record ClusterPlan(
     /** The name of the replication strategy under which each group has only one replica. */
     public static final String SINGLE = "single";
 
-    /** The key of the setting that lists the zones. They are assigned to the nodes round-robin. */
+    /**
+     * The key of the setting that lists the availability zones. The zones are assigned to the nodes
+     * round-robin.
+     */
     public static final String ZONES = "node.zone";
 
-    /** The zone whose nodes are controller voters without replicas. */
+    /**
+     * The name of the tie-breaker zone. Its nodes vote in controller elections but host no
+     * replicas.
+     */
     private static final String WITNESS_ZONE = "witness";
 
     private static final int REPLICAS_IN_TWO_ZONES = 4;

@@ -11,7 +11,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delivers each chunk of a stream a fixed time after its arrival. Only one thread may read from it.
+ * Simulates network latency by delivering each chunk of an input stream a fixed time after the
+ * chunk arrived. Only one thread may read the delayed chunks.
  */
 final class DelayLine implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;

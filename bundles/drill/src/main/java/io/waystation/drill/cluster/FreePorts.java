@@ -23,7 +23,10 @@ public final class FreePorts {
     private static final int BLOCKS = 8;
     private static final int ATTEMPTS_MAX = 200;
 
-    /** The number of ports left free before each range, for a broker's VIP port. */
+    /**
+     * The number of ports left free before each allocated range. RocketMQ's VIP channel uses the
+     * broker port minus 2.
+     */
     private static final int GAP = 2;
 
     private static @Nullable ServerSocket claim;

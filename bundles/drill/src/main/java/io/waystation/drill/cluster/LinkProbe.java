@@ -5,10 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.apiclient.ApiException;
 
-/** Checks the DR link of two local sites through the HTTP API. */
+/** Checks the disaster recovery (DR) link between two local sites through the HTTP API. */
 record LinkProbe(ClusterFile cluster) {
     /**
-     * Returns the reason why a group is not being mirrored, or an empty string if all groups are.
+     * Returns the reason why a broker group is not being mirrored to the other site, or an empty
+     * string if all groups are.
      */
     String problem() {
         try (ApiClient api = cluster.nodes().getFirst().api(cluster.plan())) {

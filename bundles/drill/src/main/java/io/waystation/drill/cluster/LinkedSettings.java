@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Generates the node settings for two local sites with a DR link. Each site is a separate cluster.
+ * Generates the node settings for two local sites with a disaster recovery (DR) link. Each site is
+ * a separate cluster.
  */
 record LinkedSettings(ClusterFile cluster) {
     /** Returns the text of a node's {@code etc/waystation.properties}. */

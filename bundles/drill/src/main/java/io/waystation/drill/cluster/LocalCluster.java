@@ -80,8 +80,8 @@ public final class LocalCluster implements AutoCloseable {
 
     /**
      * Creates a cluster like {@link #create}, with a network namespace for each node. The
-     * namespaces last until this object is closed. This process routes between them and must run in
-     * a namespace of its own.
+     * namespaces last until this object is closed. This process routes traffic between them and
+     * must run in a namespace of its own.
      *
      * @throws ClusterException if the directory already contains a cluster, or the namespaces
      *     cannot be created
@@ -128,8 +128,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Returns the links between the nodes: their network namespaces if they have any, otherwise TCP
-     * relays. Call it before the nodes first start. The links are closed with this object.
+     * Returns the network links between the nodes, through which partitions are injected. They use
+     * the nodes' network namespaces if there are any, otherwise TCP relays. Call this method before
+     * the nodes first start. The links are closed with this object.
      */
     public NetworkLinks links() {
         if (links == null) {
@@ -200,12 +201,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /**
      * Starts an additional node, which joins through the first node, and waits until it is ready.
-     * The new node has no replica and is not a voter. The settings of the other nodes are
-     * unchanged.
+     * The new node has no replica and is not a controller voter. The settings of the other nodes
+     * are unchanged.
      *
      * @return the name of the new node
-     * @throws ClusterException if the cluster has two sites, or its strategy is {@code single},
-     *     whose nodes are standalone
+     * @throws ClusterException if the cluster has two sites, or consists of standalone nodes (the
+     *     {@code single} strategy)
      */
     public String add(Duration timeout) {
         if (plan().sites() != SiteLayout.ONE) {
@@ -230,9 +231,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every group has a master with enough in-sync replicas to accept writes.
+     * Waits until every broker group has a master with enough in-sync replicas to accept writes.
      *
-     * @return the status that met the condition; a master may have changed since
+     * @return the cluster status at that moment; a master may have changed since
      */
     public ClusterStatus awaitMasters(Duration timeout) {
         Availability availability = new Availability(plan());
@@ -363,7 +364,7 @@ public final class LocalCluster implements AutoCloseable {
                         }
                     }
                 } catch (ApiException unreachable) {
-                    // Try the next node.
+                    // This node's API is unreachable, so try the next node.
                 }
             }
         }
@@ -371,7 +372,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Hands a group's mastership over to a node, retrying until it succeeds or the timeout expires.
+     * Transfers a broker group's master role to a node, retrying until the transfer succeeds or the
+     * timeout expires.
      */
     public void handOver(String group, String node, Duration timeout) {
         awaiter.await(
@@ -409,8 +411,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Configures the groups to keep accepting writes when only one zone is left. It does so through
-     * the cluster repair API, which sets {@code minZones} for each group.
+     * Configures the broker groups to keep accepting writes when only one availability zone is
+     * left. It calls the cluster repair API, which sets {@code minZones} for each group.
      */
     public void prepareForZoneLoss(Duration timeout) {
         awaiter.await(

@@ -84,7 +84,8 @@ public final class Namespaces implements NetworkLinks {
                                 + " --map-root-user --net waystation drill ...");
             }
         } catch (SocketException noInterfaces) {
-            // No interface was found, as in a new namespace whose only interface is down.
+            // The JDK found no network interface. This is expected in a new namespace, whose only
+            // interface is down.
         }
     }
 

@@ -66,8 +66,8 @@ public final class NodeDisk {
     }
 
     /**
-     * Searches the first 16 MiB of each broker group file for the given text, and flips one bit in
-     * every file that contains it.
+     * Corrupts the node's broker group files. Searches the first 16 MiB of each file for the given
+     * text, and flips one bit in every file that contains it.
      *
      * @return the damaged files
      */

@@ -72,7 +72,8 @@ final class Relays implements NetworkLinks {
                     if (pair.initiator().equals(node) && others.contains(pair.acceptor())) {
                         directions.forEach(relay::hold);
                     } else if (pair.acceptor().equals(node) && others.contains(pair.initiator())) {
-                        // The relay's directions are relative to the initiator, so reverse them.
+                        // The relay's directions are relative to the connection's initiator. This
+                        // node is the acceptor, so reverse them.
                         directions.forEach(direction -> relay.hold(direction.opposite()));
                     }
                 });

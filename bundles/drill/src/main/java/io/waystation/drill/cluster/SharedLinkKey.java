@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** A self-signed key that all nodes of two local sites use for their DR link. */
+/**
+ * A TLS key with a self-signed certificate, which all nodes of two local sites use for their
+ * disaster recovery link.
+ */
 public record SharedLinkKey(Path keyStore, Path passwordFile) {
     private static final int PASSWORD_BYTES = 24;
 

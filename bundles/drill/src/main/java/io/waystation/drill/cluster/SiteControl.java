@@ -36,7 +36,10 @@ public final class SiteControl implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns each group's primary site and epoch, such as {@code a 1}, as one site sees them. */
+    /**
+     * Returns each broker group's primary site and failover epoch, such as {@code a 1}, as reported
+     * by the site {@code seenFrom}.
+     */
     public List<String> epochs(String seenFrom) {
         try (ApiClient api = api(seenFrom)) {
             return api.get("/dr")
@@ -119,8 +122,8 @@ public final class SiteControl implements AutoCloseable {
     }
 
     /**
-     * Returns a node's own quarantine entries. The API lists the entries of all nodes, except in
-     * earlier releases, which list only local ones.
+     * Returns the quarantine entries that are stored on the given node. They must be filtered,
+     * because the API lists the entries of all nodes. Earlier releases list only the local ones.
      */
     private static List<JsonNode> quarantineOf(ApiClient api, String node) {
         List<JsonNode> own = new ArrayList<>();

@@ -6,9 +6,15 @@ import java.util.List;
 public enum SiteLayout {
     /** One site, with nodes n1, n2, and so on. */
     ONE,
-    /** Two sites with a DR link and nodes a1, a2, … and b1, b2, …. Site a starts as the primary. */
+    /**
+     * Two sites with a disaster recovery link, and nodes a1, a2, … and b1, b2, …. Site a starts as
+     * the primary.
+     */
     TWO,
-    /** Two sites with a DR link, and the witness node w. */
+    /**
+     * Two sites with a disaster recovery link, and the witness node w, which arbitrates site
+     * failovers.
+     */
     TWO_AND_WITNESS;
 
     static final String WITNESS_NODE = "w";

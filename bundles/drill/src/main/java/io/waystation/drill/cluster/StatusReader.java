@@ -50,9 +50,9 @@ final class StatusReader implements AutoCloseable {
     }
 
     /**
-     * Returns the client credentials, and rereads their file until it exists. A node that was
-     * restored from a backup creates the file only at its first start, although access control is
-     * already enabled.
+     * Returns the client credentials. Their file is looked for again on each call until it exists.
+     * A node that was restored from a backup already has access control enabled, but creates the
+     * file only at its first start.
      */
     private Optional<Credentials> credentials() {
         if (credentials.isEmpty()) {

@@ -106,8 +106,8 @@ public final class TcpRelay implements AutoCloseable {
                 Thread.ofVirtual().name("relay").start(() -> connect(client));
             }
         } catch (IOException e) {
-            // The relay was closed. Reset again, in case a connection was accepted while it was
-            // closing.
+            // The relay was closed. Close all connections again, in case one was accepted while the
+            // relay was closing.
             reset();
         }
     }

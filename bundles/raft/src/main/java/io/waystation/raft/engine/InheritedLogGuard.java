@@ -34,7 +34,7 @@ final class InheritedLogGuard implements LogOwner {
     private volatile boolean isQuarantined;
 
     /**
-     * Creates a guard.
+     * Creates a guard for a member's log.
      *
      * @param committedIndex supplies the last index that was reported as committed
      */
@@ -73,8 +73,8 @@ final class InheritedLogGuard implements LogOwner {
             }
             return true;
         } catch (WaystationException e) {
-            // RETRY means that the quarantine is full, which has already been logged. The leader
-            // will resend the request.
+            // RETRY means that the quarantine, which stores truncated frames, is full. That has
+            // already been logged, and the leader will resend the request.
             if (e.category() != Category.RETRY) {
                 listener.failed(e);
             }
@@ -104,8 +104,9 @@ final class InheritedLogGuard implements LogOwner {
             return NO_CONFLICT;
         }
         if (conflicts(previous, request.getPrevLogTerm())) {
-            // The leader will retry at earlier indexes until the logs match. Report a conflict only
-            // if this log has no earlier frame.
+            // The entry that precedes the request's entries conflicts. The leader will retry at
+            // earlier indexes until the logs match, so report the conflict only if this log has no
+            // earlier frame.
             return previous == first ? first : NO_CONFLICT;
         }
         for (int i = 0; i < request.getEntriesCount() && previous + i < bounds.lastIndex(); i++) {

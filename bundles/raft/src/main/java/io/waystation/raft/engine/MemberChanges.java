@@ -44,7 +44,9 @@ final class MemberChanges {
         return PeerIds.members(node.getCurrentConf());
     }
 
-    /** Starts a change as specified by {@link io.waystation.raft.RaftLog#changeMembers}. */
+    /**
+     * Starts a membership change as specified by {@link io.waystation.raft.RaftLog#changeMembers}.
+     */
     void change(RaftMembers desired) {
         if (!isChanging.compareAndSet(false, true)) {
             return;

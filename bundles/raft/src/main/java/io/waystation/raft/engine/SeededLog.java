@@ -26,7 +26,10 @@ final class SeededLog {
 
     private SeededLog() {}
 
-    /** Writes the files as specified by {@link io.waystation.raft.RaftGroups#seed}. */
+    /**
+     * Writes the initial snapshot and log of a new Raft group, as specified by {@link
+     * io.waystation.raft.RaftGroups#seed}.
+     */
     static void write(
             RaftGroupOptions options, RaftStateMachine machine, long index, GroupStore store) {
         StoreFrames frames = new StoreFrames(store);

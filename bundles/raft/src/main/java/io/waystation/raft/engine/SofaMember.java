@@ -102,8 +102,8 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
         this.gate = setup.gate();
         this.channel = new GroupChannel(transport, setup.name(), workers, setup.owner(), gate);
         PeerId self = PeerIds.of(setup.self());
-        // SOFAJRaft requires a registered address at startup. It is never removed, because the
-        // node's other groups share it.
+        // SOFAJRaft requires the member's address to be registered at startup. The address is never
+        // unregistered, because the node's other Raft groups share it.
         NodeManager.getInstance().addAddress(self.getEndpoint());
         this.node = new NodeImpl(setup.name(), self);
         this.changes = new MemberChanges(node);
@@ -230,8 +230,8 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
     }
 
     /**
-     * Shortens the first election timeout. This is used when a group has just switched to Raft from
-     * another replication strategy, because no leader exists yet.
+     * Shortens the first election timeout. This is used when a broker group has just switched to
+     * Raft from another replication strategy, because no leader exists yet.
      */
     void electEarly() {
         setElectionTimeout(suspectTimeoutMs(), 0);
@@ -274,7 +274,7 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
         try {
             node.apply(new Task(copy, proposal, expectedTerm));
         } catch (IllegalStateException closing) {
-            // SOFAJRaft has already failed the proposal.
+            // The SOFAJRaft node is shutting down and has already failed the proposal.
             return;
         }
     }

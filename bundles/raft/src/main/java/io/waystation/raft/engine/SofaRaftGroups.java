@@ -59,7 +59,7 @@ public final class SofaRaftGroups implements RaftGroups, RaftLogs {
         this(transport, stores, settings.controller_recoveryWaitMs());
     }
 
-    /** Uses the default of {@code controller.recoveryWaitMs}. */
+    /** Creates the service with the default value of {@code controller.recoveryWaitMs}. */
     public SofaRaftGroups(NodeTransport transport, GroupStoreProvider stores) {
         this(transport, stores, RaftTimes.RECOVERY_WAIT_MS);
     }

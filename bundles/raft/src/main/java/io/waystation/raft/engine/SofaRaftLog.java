@@ -61,8 +61,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     private static final long NOT_LEADING = 0;
 
     /**
-     * Distinguishes the channel from those of other kinds of group. SOFAJRaft requires a name to
-     * start with a letter.
+     * The prefix of the group's name, which distinguishes its transport channel from those of other
+     * kinds of Raft group. SOFAJRaft requires a name to start with a letter.
      */
     private static final String PREFIX = "log";
 
@@ -237,9 +237,10 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     /**
-     * Returns whether the local log is complete and committed, with no proposal in flight. A new
-     * leader has committed the first frame of its term and everything before it. A leader that
-     * resumes its term after a failed transfer may still have earlier proposals pending.
+     * Returns whether the leader's entire log is committed and locally durable, with no proposal in
+     * flight. For a new leader, this holds once the first frame of its term is durable, because
+     * that frame and all earlier ones are already committed. A leader that resumes its term after a
+     * failed leadership transfer must also wait for its pending proposals.
      */
     private boolean isAllCommitted(LogBounds durable) {
         return reportedTerm == leadingTerm

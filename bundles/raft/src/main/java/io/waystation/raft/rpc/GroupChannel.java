@@ -56,9 +56,9 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     private final TrimmedRequests trimmed = new TrimmedRequests();
 
     /**
-     * The nodes that have accepted entries or a heartbeat since they connected. Only their match
-     * indexes are valid. A node that rejoins as a different member rejects those requests, but
-     * SOFAJRaft keeps its old match index until the next write.
+     * The nodes that have accepted entries or a heartbeat since they connected. Only these nodes
+     * have valid match indexes. A node that rejoins as a different member rejects entries and
+     * heartbeats, but SOFAJRaft keeps its old match index until the next write.
      */
     private final Set<NodeId> following = ConcurrentHashMap.newKeySet();
 
@@ -295,8 +295,8 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
         try {
             workers.execute(event);
         } catch (RejectedExecutionException overloaded) {
-            // Dropping the event is safe, because heartbeats and election timeouts also detect the
-            // change.
+            // Dropping the event is safe, because heartbeats and election timeouts also detect a
+            // lost or restored connection.
             log.debug("Failed to report a connection change: {}", overloaded.toString());
         }
     }

@@ -20,8 +20,8 @@ public final class MemberOptions extends NodeOptions {
     }
 
     /**
-     * Sets the election timeout only if it has the expected value. This affects later reads of the
-     * option, but not timers that are already running.
+     * Sets the election timeout to {@code timeoutMs} if it currently equals {@code expectedMs}.
+     * This affects later reads of the option, but not timers that are already running.
      */
     public synchronized void replaceElectionTimeoutMs(int expectedMs, int timeoutMs) {
         if (getElectionTimeoutMs() == expectedMs) {

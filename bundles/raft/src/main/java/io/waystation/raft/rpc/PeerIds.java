@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * the host.
  */
 public final class PeerIds {
-    /** A placeholder, because members have no port of their own. */
+    /** A placeholder port for SOFAJRaft's peer ids. Members have no port of their own. */
     private static final int PORT = 1;
 
     private PeerIds() {}
@@ -27,7 +27,7 @@ public final class PeerIds {
         return new PeerId(member.node().value(), PORT, member.number());
     }
 
-    /** Returns the initial configuration for the given founders. */
+    /** Returns the initial Raft configuration, in which the given nodes are the voters. */
     public static Configuration of(Collection<NodeId> voters) {
         return new Configuration(
                 voters.stream().map(voter -> of(new RaftMember(voter, 0))).toList());

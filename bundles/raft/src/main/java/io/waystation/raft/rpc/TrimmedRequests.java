@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * Rewrites a leader's requests that refer to frames that the log's owner has trimmed. The follower
- * cannot catch up from this log, so it is sent a snapshot request instead. Thread-safe.
+ * Rewrites a leader's AppendEntries requests that refer to frames that have been trimmed from its
+ * log. A follower that needs those frames cannot catch up from the log, so it is sent a snapshot
+ * request instead. Thread-safe.
  */
 final class TrimmedRequests {
     /** The id of the last snapshot request sent to each member. */
@@ -34,7 +35,8 @@ final class TrimmedRequests {
         }
         boolean needsTrimmed = needsTrimmed(append);
         if (append.getEntriesCount() == 0) {
-            // Heartbeats must continue, so only their reference to a trimmed frame is removed.
+            // Heartbeats must still be sent, so keep the request and only clear its reference to
+            // the trimmed previous entry.
             return needsTrimmed
                     ? append.toBuilder().setPrevLogIndex(0).setPrevLogTerm(0).build()
                     : append;

@@ -63,14 +63,19 @@ public final class VoteGate {
     private final Set<NodeId> missing = new TreeSet<>();
     private long lastContactNs;
 
-    /** The term that an election must exceed once the wait has timed out; 0 until then. */
+    /**
+     * The term that the next election must exceed, set when the wait for missing voters times out;
+     * 0 until then.
+     */
     private long skippedTerm;
 
     /**
-     * Creates a gate.
+     * Creates a vote gate for one member.
      *
-     * @param isRestart false for a new member, which cannot have lost any state
-     * @param waitMs how long to wait for missing voters after the most recent one has appeared
+     * @param isRestart whether the member is restarting; a new member cannot have lost any state,
+     *     so its vote is not restricted
+     * @param waitMs how long to wait for missing voters, counted from when the most recent voter
+     *     appeared
      * @param clockNs a monotonic clock
      */
     public VoteGate(String group, boolean isRestart, long waitMs, LongSupplier clockNs) {
@@ -91,8 +96,8 @@ public final class VoteGate {
     }
 
     /**
-     * Returns the voters that did not respond before the wait timed out and have not connected
-     * since.
+     * Returns the voters that did not respond before this restarted member stopped waiting for
+     * them, and that have not connected since.
      */
     public synchronized Set<NodeId> missing(Predicate<NodeId> isConnected) {
         missing.removeIf(isConnected);
@@ -107,7 +112,8 @@ public final class VoteGate {
     }
 
     /**
-     * Lifts the restriction because this member is the leader, whose log has every committed entry.
+     * Lifts the voting restriction because this member has become the leader, whose log has every
+     * committed entry.
      */
     void onLeading() {
         if (!isOpen) {
@@ -116,8 +122,9 @@ public final class VoteGate {
     }
 
     /**
-     * Handles a request from a leader, which ends the wait for the other voters. The commit index
-     * of the first such request is recorded as the minimum that a candidate's log must reach.
+     * Handles an AppendEntries request from a leader, which ends the wait for the other voters. The
+     * commit index of the first such request is recorded as the minimum that a candidate's log must
+     * reach.
      */
     void onLeaderRequest(AppendEntriesRequest request) {
         if (required == null || isWaiting) {
@@ -133,7 +140,10 @@ public final class VoteGate {
         }
     }
 
-    /** Returns a rejection of another member's vote request, or null if SOFAJRaft may decide. */
+    /**
+     * Checks another member's vote request. Returns a rejection if this member may not vote for
+     * that candidate yet, or null to let SOFAJRaft process the request normally.
+     */
     @Nullable RequestVoteResponse screenRequest(NodeId candidate, RequestVoteRequest request) {
         Supplier<Set<NodeId>> others = otherVoters;
         if (others == null) {
@@ -218,7 +228,10 @@ public final class VoteGate {
         return new LogId(request.getLastLogIndex(), request.getLastLogTerm());
     }
 
-    /** Creates a rejection. The candidate adopts the given term if it is higher than its own. */
+    /**
+     * Creates a response that rejects a vote request. The candidate adopts the given term if it is
+     * higher than its own.
+     */
     private static RequestVoteResponse refusal(long term) {
         return RequestVoteResponse.newBuilder().setTerm(term).setGranted(false).build();
     }

@@ -25,10 +25,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Replaces SOFAJRaft's snapshot storage for a log whose owner keeps the state. It persists only the
- * known commit index, called the mark, so that startup need not replay the entire log. SOFAJRaft is
- * never allowed to complete or copy a snapshot. After a snapshot it would stop sending earlier
- * entries, which other members may still need.
+ * Replaces SOFAJRaft's snapshot storage for a log whose owner persists the applied state itself. It
+ * stores only the known commit index, called the mark, so that startup need not replay the entire
+ * log. SOFAJRaft is never allowed to complete or copy a snapshot. After a snapshot it would stop
+ * sending earlier entries, which other members may still need.
  */
 public final class CommittedMark implements SnapshotStorage {
     private static final Logger log = LoggerFactory.getLogger(CommittedMark.class);
@@ -38,9 +38,10 @@ public final class CommittedMark implements SnapshotStorage {
     private final List<String> voters;
 
     /**
-     * Creates the storage.
+     * Creates the storage for a log.
      *
-     * @param voters the voters to assume if the log was trimmed before the first mark was saved
+     * @param voters the voters to assume if the log was trimmed before a commit index was first
+     *     saved
      */
     public CommittedMark(MessageLog messageLog, List<String> voters) {
         this.messageLog = messageLog;
@@ -69,7 +70,7 @@ public final class CommittedMark implements SnapshotStorage {
     }
 
     /**
-     * Initializes the mark for a group that starts on an existing log.
+     * Saves the initial commit index for a Raft group that starts on an existing log.
      *
      * @param index the known commit index of that log
      */
@@ -87,8 +88,8 @@ public final class CommittedMark implements SnapshotStorage {
     }
 
     /**
-     * Saves a mark, up to which all frames must be committed and in the local log. A failure is
-     * only logged, because the next mark replaces this one.
+     * Saves the commit index in {@code mark}. All frames up to that index must be committed and in
+     * the local log. A failure is only logged, because the next save replaces this one.
      */
     public void save(SnapshotMeta mark) {
         try {

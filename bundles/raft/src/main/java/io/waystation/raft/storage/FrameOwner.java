@@ -17,14 +17,14 @@ public interface FrameOwner {
     long firstIndex();
 
     /**
-     * Returns the placeholder that SOFAJRaft gets for a trimmed frame, or null if it never reads
-     * trimmed frames. Thread-safe.
+     * Returns the placeholder entry to give SOFAJRaft when it reads a trimmed frame. Returns null
+     * if SOFAJRaft never reads trimmed frames of this log. Thread-safe.
      */
     @Nullable LogEntry trimmed(long index);
 
     /**
-     * Returns the placeholder that SOFAJRaft gets for an unreadable frame. The default rethrows the
-     * error. Thread-safe.
+     * Returns the placeholder entry to give SOFAJRaft when it reads a corrupt frame. The default
+     * implementation rethrows the error. Thread-safe.
      */
     default LogEntry damaged(long index, StoreDamagedException damage) {
         throw damage;

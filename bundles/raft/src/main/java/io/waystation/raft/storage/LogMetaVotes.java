@@ -47,9 +47,9 @@ public final class LogMetaVotes implements RaftMetaStorage {
     }
 
     /**
-     * Returns whether this member has seen an election. A founding member of a restored or seeded
-     * group starts with the last term of the log that it was given. That initial term does not
-     * count as an election.
+     * Returns whether this member has seen an election. An initial member of a group that was
+     * restored or seeded from existing data starts with that data's last term. That initial term
+     * does not count as an election.
      */
     public boolean hasVoted() {
         boolean isFounderAtFirstTerm =

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /**
- * Stores the member number and the group's base term in a log's metadata. Earlier releases did not
- * store this entry for founding members, so a log with a vote but without the entry belongs to a
- * founding member.
+ * Stores a Raft member's number and its group's base term in a log's metadata. Earlier releases did
+ * not store this entry for a group's initial members. A log that has a vote but no such entry
+ * therefore belongs to an initial member.
  */
 public final class MemberNumber {
     private static final String NAME = "raft-member";

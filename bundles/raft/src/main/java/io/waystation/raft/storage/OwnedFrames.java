@@ -33,9 +33,10 @@ public final class OwnedFrames implements FrameOwner {
     private volatile LogBounds durable;
 
     /**
-     * Wraps a log.
+     * Wraps a log that an external owner applies and trims.
      *
-     * @param baseTerm the group's base term; frames up to this term are inherited
+     * @param baseTerm the group's base term; frames up to this term are inherited, meaning that
+     *     they were written before the Raft group started
      * @param onAppended called on the log's writer thread when {@link #durable} has advanced
      * @param onTruncate called on that thread, with the last index to keep, before inherited frames
      *     are truncated

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The frames of a log that the Raft group itself owns. It moves committed frames out of the store's
- * journal, which keeps the journal short, and discards trimmed frames. The state is kept by the
- * state machine, not by this store.
+ * Manages the frames of a log that the Raft group itself owns. It moves committed frames out of the
+ * store's write-ahead journal, which keeps the journal short, and discards trimmed frames. The
+ * group's state machine persists the application state; the store holds only the log.
  */
 public final class StoreFrames implements FrameOwner {
     private static final StateChanges NO_CHANGES = new StateChanges();

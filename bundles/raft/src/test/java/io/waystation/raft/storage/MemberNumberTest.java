@@ -15,9 +15,9 @@ import java.util.OptionalInt;
 
 class MemberNumberTest {
     /**
-     * Earlier releases stored no member number for a founding member. A joining member that stopped
-     * during initialization has no number either, but it has no term yet and so is not mistaken for
-     * a founding member.
+     * Earlier releases stored no member number for a group's initial members. A joining member that
+     * stopped during initialization has no number either. It has no stored term yet, however, so it
+     * is not mistaken for an initial member.
      */
     @Test
     void logWithVoteButNoNumberBelongsToFounder(@TempDir Path directory) {

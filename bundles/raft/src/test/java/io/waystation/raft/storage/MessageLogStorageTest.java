@@ -35,7 +35,7 @@ class MessageLogStorageTest {
     private static final List<PeerId> MORE_PEERS =
             List.of(PeerId.parsePeer("n1:1"), PeerId.parsePeer("n2:1"));
 
-    /** An open log storage with its collaborators. */
+    /** An open log storage together with its frame owner and SOFAJRaft's configuration manager. */
     private record OpenLog(
             MessageLogStorage log, StoreFrames frames, ConfigurationManager configurations) {
         List<String> texts() {

@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
  */
 final class CopyVerifier {
     /**
-     * The maximum time that one request spends verifying. It is less than half of a peer's timeout
-     * for a snapshot.
+     * The maximum time that one snapshot request spends verifying the store. It is less than half
+     * of the requesting peer's timeout.
      */
     static final long ATTEMPT_NS = TimeUnit.MINUTES.toNanos(4);
 
@@ -37,7 +37,7 @@ final class CopyVerifier {
 
     /**
      * Verifies the store, and returns normally if it is intact. Fails with {@code RETRY} if the
-     * pass needs more time.
+     * verification needs more time; the next call resumes it.
      */
     synchronized void verify() {
         // Fail fast on known damage, because peers retry and each retry would read the whole store
@@ -49,8 +49,8 @@ final class CopyVerifier {
         long startNs = clockNs.getAsLong();
         boolean isRecent = startNs - pausedNs < ATTEMPT_NS;
         if (hasFinishedLate && isRecent) {
-            // Reuse the result of the verification that just finished. The request that completed
-            // it may have timed out at the peer.
+            // Reuse the result of the verification that just finished. The peer may have timed out
+            // on the request that completed it, and may now be retrying.
             return;
         }
         StoreScrub resumed = isRecent ? unfinished : null;

@@ -18,9 +18,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Writes each {@link Generation} to LMDB on a background thread, and then frees its memory and
- * journal files. The segment is written before the state, so that the state is never ahead of the
- * segments. A transient write failure is retried until the write succeeds.
+ * Writes each {@link Generation} (a batch of applied log frames) to LMDB on a background thread,
+ * and then frees its memory and journal files. The log segment is written before the key-value
+ * state, so that the state is never ahead of the segments. A transient write failure is retried
+ * until the write succeeds.
  */
 final class Flusher implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Flusher.class);
@@ -105,8 +106,8 @@ final class Flusher implements Runnable {
     }
 
     /**
-     * Waits for a full generation or the timeout. After a failed flush, always waits for the
-     * timeout.
+     * Waits until a generation is full and ready to flush, or until the timeout expires. After a
+     * failed flush, always waits for the timeout.
      *
      * @return false if the flusher must stop
      */

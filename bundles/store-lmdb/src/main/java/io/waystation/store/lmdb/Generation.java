@@ -39,7 +39,9 @@ final class Generation {
         return number;
     }
 
-    /** Returns the applied position at which this generation started. */
+    /**
+     * Returns the log position up to which frames had been applied when this generation started.
+     */
     long startPosition() {
         return startPosition;
     }
@@ -87,7 +89,7 @@ final class Generation {
     }
 
     /**
-     * Accounts for an applied frame.
+     * Records an applied frame in this generation's range and size.
      *
      * @param length the length of the frame's record, or 0 if it has none
      */

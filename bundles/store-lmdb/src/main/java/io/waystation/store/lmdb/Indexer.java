@@ -16,9 +16,9 @@ import java.util.Arrays;
 import java.util.function.LongFunction;
 
 /**
- * Applies frames to the in-memory queue index, key index and state, grouped into generations that
- * are flushed to LMDB in order. One thread applies frames, the flusher thread freezes and removes
- * generations, and any thread may read them.
+ * Applies log frames to the in-memory queue index, key index and key-value state. The changes are
+ * grouped into {@link Generation}s, which are flushed to LMDB in order. One thread applies frames,
+ * the flusher thread freezes and removes generations, and any thread may read them.
  */
 final class Indexer {
     private final StoreProgress progress;
@@ -155,8 +155,9 @@ final class Indexer {
     }
 
     /**
-     * Returns the oldest frozen generation, or null if there is none. If {@code evenIfNotFull} is
-     * true and only the active generation exists, it is frozen and returned, unless it is empty.
+     * Returns the oldest frozen (immutable) generation, or null if there is none. If only the
+     * active generation exists and {@code evenIfNotFull} is true, freezes and returns that
+     * generation, provided that it is not empty.
      */
     synchronized @Nullable Generation oldest(boolean evenIfNotFull) {
         if (generations.length == 1) {

@@ -51,9 +51,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * The store of one broker group, which combines the journal, the tail, the segments and the state.
- * It runs three threads: one flushes applied frames to LMDB, one preallocates journal files and
- * fsyncs them in {@code async} mode, and one seals and deletes segments.
+ * The store of one broker group. It combines a write-ahead journal, an in-memory cache of the log's
+ * tail, LMDB log segments and the key-value state. It runs three threads: one flushes applied
+ * frames to LMDB, one preallocates journal files and fsyncs them in {@code async} mode, and one
+ * seals and deletes segments.
  */
 final class LmdbGroupStore implements GroupStore {
     private static final Logger log = LoggerFactory.getLogger(LmdbGroupStore.class);
@@ -168,7 +169,10 @@ final class LmdbGroupStore implements GroupStore {
         start(settings);
     }
 
-    /** Fails if the state, the segments or the journal lack data that the other two depend on. */
+    /**
+     * Checks that the key-value state, the log segments and the journal are consistent. Fails if
+     * one of them lacks data that the others depend on.
+     */
     private void checkComplete(StateMeta state, Segments segments, StoreHealth health) {
         long stored = segments.end().index();
         Segment[] all = segments.all();
@@ -340,8 +344,8 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     /**
-     * Flushes the store and writes a snapshot. It is synchronized so that {@link #close} waits for
-     * it.
+     * Flushes the store and writes a snapshot. This method is synchronized so that {@link #close}
+     * waits for the snapshot to finish.
      */
     private synchronized void writeSnapshot(Path target) {
         requireOpen();
@@ -409,8 +413,8 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     /**
-     * Empties the store. A reset marker is written to the state first, so that the next open
-     * completes a reset that a crash interrupted.
+     * Empties the store. A reset marker is first written to the state environment. If a crash
+     * interrupts the reset, the next open finds the marker and completes it.
      */
     private void reset(long nextIndex, long nextPosition) {
         flusher.flushLock().lock();

@@ -70,8 +70,8 @@ final class LmdbMessageFinder implements MessageFinder {
     }
 
     private void walk(int hash, long from, long to, LongPredicate visitor) {
-        // Search memory first and exclude its range from the LMDB search, so that a concurrent
-        // flush neither hides nor duplicates a match.
+        // Search the in-memory index first, and then exclude its position range from the LMDB
+        // search. A concurrent flush then neither hides nor duplicates a match.
         Generation[] generations = indexer.generations();
         for (int i = generations.length - 1; i >= 0; i--) {
             if (!generations[i].keys().walk(hash, from, to, visitor)) {
@@ -101,8 +101,8 @@ final class LmdbMessageFinder implements MessageFinder {
     public long earliestStoreTimeMs() {
         long trimmed = sources.progress().trimmedPosition();
         Earliest cached = earliest;
-        // Resume from the cached result. Otherwise every call would scan a log with few or no
-        // messages in full.
+        // Resume the search for the earliest message where the previous search ended. Otherwise,
+        // every call would rescan a log that has few or no messages.
         long from = trimmed;
         if (cached != null && cached.trimmedPosition <= trimmed && trimmed <= cached.position) {
             if (cached.timeMs >= 0) {

@@ -20,9 +20,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The message log on top of the journal, the tail and the segments. An append is copied into the
- * tail, written to the journal and, in {@code sync} mode, fsynced, all on the caller's thread. Only
- * then is it reported as durable.
+ * Implements the message log on top of the write-ahead journal, the in-memory tail cache and the
+ * LMDB segments. An append is copied into the tail cache, written to the journal and, in {@code
+ * sync} mode, fsynced, all on the caller's thread. Only then is it reported as durable.
  */
 final class LmdbMessageLog implements MessageLog, FrameSource {
     private static final int ATTEMPTS_MAX = 3;
@@ -123,8 +123,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
 
     @Override
     public long appliedIndex() {
-        // Frames in the segments count as applied too. Segments are written before the state, so
-        // they can be ahead of it after a crash or in a snapshot.
+        // Frames in the segments also count as applied. Segments are written before the key-value
+        // state, so they can be ahead of its applied index after a crash or in a snapshot.
         return Math.max(sources.progress().appliedIndex(), sources.segments().end().index());
     }
 
@@ -243,7 +243,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     }
 
     /**
-     * Visits a range of frames for the flush to LMDB. Frames that are in the tail are not copied.
+     * Visits a range of frames for the flush to LMDB. Frames in the in-memory tail cache are passed
+     * without copying.
      */
     @Override
     public void forEach(long fromIndex, long toIndex, Visitor visitor) {
@@ -278,8 +279,8 @@ final class LmdbMessageLog implements MessageLog, FrameSource {
     }
 
     /**
-     * Reconciles the journal with LMDB at startup, and loads the journal's frames after LMDB's end
-     * into the tail.
+     * Reconciles the journal with LMDB at startup. The journal's frames that are not yet in LMDB
+     * are loaded into the in-memory tail cache.
      *
      * @param end the end of the log in LMDB
      */

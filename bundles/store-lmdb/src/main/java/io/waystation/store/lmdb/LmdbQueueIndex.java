@@ -18,9 +18,10 @@ import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
 
 /**
- * The index of one queue. Its most recent messages are in memory, as a list of runs with the newest
- * first, and the rest are in LMDB. The applying thread adds messages, the flusher thread removes
- * runs that are in LMDB, and any thread may read.
+ * The index of one queue, which maps offsets to log positions. Entries are grouped into runs of
+ * consecutive offsets. The most recent runs are in memory, newest first, and the rest are in LMDB.
+ * The applying thread adds messages, the flusher thread removes runs that are in LMDB, and any
+ * thread may read.
  */
 final class LmdbQueueIndex implements QueueIndex {
     private static final VarHandle NEWEST;
@@ -40,13 +41,17 @@ final class LmdbQueueIndex implements QueueIndex {
     private volatile @Nullable QueueRun newest;
 
     /**
-     * The offset after the last message in LMDB. It is updated before a run is removed from memory.
+     * The offset after this queue's last message in LMDB. It is updated before the flushed index
+     * entries are removed from memory.
      */
     private volatile long storedNext;
 
     private volatile @Nullable CachedMinOffset cachedMin;
 
-    /** The segment in which the last lookup found a run. It is searched first. */
+    /**
+     * The segment in which the last lookup found index entries of this queue. The next lookup
+     * searches it first.
+     */
     private volatile @Nullable Segment hint;
 
     LmdbQueueIndex(long queue, long storedNext, LogSources sources) {
@@ -80,7 +85,7 @@ final class LmdbQueueIndex implements QueueIndex {
         generation.addRun(added);
     }
 
-    /** Removes a run from memory once it and all older runs are in LMDB. */
+    /** Removes a run of index entries from memory once it and all older runs are in LMDB. */
     void evict(QueueRun stored) {
         storedNext = Math.max(storedNext, stored.endOffset());
         if (NEWEST.compareAndSet(this, stored, (QueueRun) null)) {
@@ -104,8 +109,8 @@ final class LmdbQueueIndex implements QueueIndex {
 
     @Override
     public long nextOffset() {
-        // Read the end of the last log gap before the queue's end. A reader that sees a gap then
-        // also sees all messages that were applied before it.
+        // Read the end of the last log gap first and the queue's end offset second. With this
+        // order, a reader that sees a gap also sees all messages that were applied before the gap.
         long gapEnd = sources.gaps().end();
         return Math.max(gapEnd, end());
     }
@@ -151,8 +156,8 @@ final class LmdbQueueIndex implements QueueIndex {
         try {
             found = offsetFrom(trimmed, next);
         } catch (StoreDamagedException recorded) {
-            // The index is damaged, so use a lower bound of the minimum offset. This skips no
-            // message and keeps the rest of the queue readable.
+            // The index is damaged, so fall back to a lower bound for the queue's minimum offset.
+            // This skips no message and keeps the rest of the queue readable.
             found = cached == null ? 0 : cached.offset;
         }
         cachedMin = new CachedMinOffset(trimmed, found, next);
@@ -193,7 +198,8 @@ final class LmdbQueueIndex implements QueueIndex {
      * {@code next}, the offset after the last message, if there is none.
      */
     private long messageFrom(long position, long next) {
-        // Search memory before LMDB, so that a run that is flushed in between is not missed.
+        // Search memory before LMDB, so that index entries that are flushed between the two
+        // searches are not missed.
         QueueRun oldest = null;
         for (QueueRun run = newest; run != null; run = run.older()) {
             int ordinal = run.ordinalFrom(position);
@@ -251,8 +257,8 @@ final class LmdbQueueIndex implements QueueIndex {
     }
 
     /**
-     * Returns the run that contains an offset, otherwise the first run after it, or null if there
-     * is neither.
+     * Returns the run of index entries that contains an offset. If there is none, returns the first
+     * run after the offset, or null.
      */
     private @Nullable Run runFrom(LogReader reader, long offset) {
         QueueRun following = null;

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * Reads the log by position on behalf of one caller. The reader pins the tail block or segment view
- * that it is reading. Returned buffers are valid only until the reader moves to another block or
- * view, or is closed. Not thread-safe.
+ * Reads the log by position on behalf of one caller. The reader pins the in-memory tail block or
+ * the segment view that it is reading, so that its memory is not freed. Returned buffers are valid
+ * only until the reader moves to another block or view, or is closed. Not thread-safe.
  */
 final class LogReader implements AutoCloseable {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -48,8 +48,8 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Loads the region that contains a position. Returns false if the log does not contain the
-     * position.
+     * Loads the part of the log that contains a position. Returns false if the log does not contain
+     * the position.
      */
     boolean seek(long position) {
         if (position >= regionPosition && position < regionPosition + region.limit()) {
@@ -181,8 +181,8 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Returns the next readable position after one that lies in a gap or before the start of the
-     * log. Returns -1 if there is none.
+     * Returns the first readable log position after {@code position}, which lies in a gap or before
+     * the start of the log. Returns -1 if there is none.
      */
     private long nextPositionAfter(long position) {
         Segment segment = sources.segments().at(position);
@@ -246,8 +246,8 @@ final class LogReader implements AutoCloseable {
             throw damaged(position);
         }
         ByteBuffer entry = region.slice(at, length);
-        // Only entries from LMDB need a checksum test. The others were verified when they were
-        // appended.
+        // Verify the checksum only for entries read from LMDB. Other entries were verified when
+        // they were appended.
         int kind = isRegionStored ? BatchRecord.kindOfIntactEntry(entry) : entry.get(4);
         if (kind != expectedKind) {
             throw damaged(position);
@@ -290,14 +290,15 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Returns a queue's run in LMDB that contains an offset, otherwise the first run after it, or
-     * null if there is neither.
+     * Searches LMDB for the run of a queue's index entries that contains an offset. If there is
+     * none, returns the first run after the offset, or null.
      */
     @Nullable StoredRun runFrom(long queue, long offset, @Nullable Segment hint) {
         try {
             return searchRun(queue, offset, hint);
         } catch (StoreDamagedException damaged) {
-            // Damage in one segment must not hide a run in another segment.
+            // Search each segment separately, so that damage in one segment does not hide index
+            // entries in another.
             for (Segment segment : sources.segments().all()) {
                 StoredRun run = intactRunAt(segment, queue, offset);
                 if (run != null && offset < run.endOffset()) {

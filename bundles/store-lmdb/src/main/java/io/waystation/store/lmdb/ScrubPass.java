@@ -15,16 +15,16 @@ import java.util.Deque;
 import java.util.function.Predicate;
 
 /**
- * Verifies the state and then each segment, oldest first. If a file is damaged, the pass continues
- * with the next one so that all invalid pages are found, and throws only at the end. Not
- * thread-safe.
+ * One integrity check of a store: it verifies the key-value state and then each segment, oldest
+ * first. If a file is damaged, the pass continues with the next one so that all invalid pages are
+ * found, and throws only at the end. Not thread-safe.
  */
 final class ScrubPass implements StoreScrub {
     private final Deque<StoreScrub> parts = new ArrayDeque<>();
     private final StoreHealth health;
 
     /**
-     * The damage that was recorded before this pass started. The record is cleared if the pass
+     * The store damage that was already recorded when this pass started. It is cleared if the pass
      * finds no damage. Null if none was recorded or the pass skips some segments.
      */
     private @Nullable StoreDamage knownAtStart;

@@ -16,9 +16,9 @@ import java.nio.file.Path;
 
 /**
  * Copies a store while it is being written. Sealed segments are hard-linked, and LMDB makes a
- * point-in-time copy of the state and of each unsealed segment. The state is copied first, so the
- * segments may be ahead of it, as they can be after a crash. The additional frames are applied when
- * the copy is opened.
+ * point-in-time copy of the key-value state and of each unsealed segment. The state is copied
+ * first, so the segments may be ahead of it, as they can be after a crash. Frames that the state
+ * does not reflect yet are applied when the copy is opened.
  */
 final class Snapshot {
     private static final String NEW_SUFFIX = ".new";
@@ -61,8 +61,9 @@ final class Snapshot {
         Path temporary = temporaryPath(target);
         Directories.delete(temporary);
         Directories.create(temporary);
-        // A segment that the copied state lists may be dropped before it is copied, but its files
-        // are not deleted until the snapshot is complete.
+        // Retention may drop a segment after the state, which lists it, has been copied. The
+        // segment can still be copied, because its files are not deleted until the snapshot is
+        // complete.
         state.copyTo(temporary.resolve("state"));
         segments.copyTo(temporary.resolve("segments"));
         Files.createFile(temporary.resolve(MARKER_FILE));

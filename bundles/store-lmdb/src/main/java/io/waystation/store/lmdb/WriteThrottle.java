@@ -8,12 +8,14 @@ import java.util.concurrent.locks.LockSupport;
  * thread reports the flush rate.
  */
 final class WriteThrottle {
-    /** The fill ratio of the journal or the tail up to which appends are not throttled. */
+    /**
+     * The fill ratio of the journal or the in-memory tail cache above which appends are throttled.
+     */
     private static final double THRESHOLD_RATIO = 0.5;
 
     /**
-     * The maximum slowdown factor. Appends never stop completely, so the journal eventually fills
-     * if LMDB is stalled.
+     * The maximum factor by which appends are slowed down. Appends never stop completely, so the
+     * journal eventually fills if LMDB is stalled.
      */
     private static final double SLOWDOWN_MAX = 16;
 
@@ -22,8 +24,8 @@ final class WriteThrottle {
     private static final double SMOOTHING_FACTOR = 0.3;
 
     /**
-     * The minimum delay. Shorter delays are accumulated, because parking a thread takes longer than
-     * they do.
+     * The minimum throttling delay. Shorter delays are accumulated, because they are below the
+     * resolution of thread parking.
      */
     private static final long WAIT_NS_MIN = 500_000;
 
@@ -77,16 +79,16 @@ final class WriteThrottle {
 
     /**
      * Returns the factor by which appends are made slower than the flush rate. Under sustained
-     * load, the backlog stabilizes at the level at which the factor is 1. If the flush rate is
-     * overestimated, it stabilizes at a higher level, but still below the capacity.
+     * load, the unflushed backlog stabilizes where the factor is 1. If the flush rate is
+     * overestimated, the backlog stabilizes at a higher level, but still below capacity.
      */
     static double slowdown(double excess) {
         return excess < EXCESS_AT_MAX_SLOWDOWN ? excess / (1 - excess) : SLOWDOWN_MAX;
     }
 
     /**
-     * Returns how far the journal or the tail is filled beyond the threshold: 0 at the threshold, 1
-     * when full.
+     * Returns how far the journal or the in-memory tail cache is filled beyond the throttling
+     * threshold: 0 at the threshold, 1 when full.
      */
     private double excessFill() {
         long backlog = sources.progress().appliedPosition() - sources.segments().end().position();
@@ -99,7 +101,7 @@ final class WriteThrottle {
         return (Math.max(journal, tail) - THRESHOLD_RATIO) / (1 - THRESHOLD_RATIO);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes waitedNs
     private void addWait(long ns) {
         waitedNs += ns;
     }

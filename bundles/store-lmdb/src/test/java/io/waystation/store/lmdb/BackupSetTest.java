@@ -130,8 +130,9 @@ final class BackupSetTest {
                 Files.readString(manifest));
         write("g1", true);
         write("g2", false);
-        // A backup with a log tail has format version 2. The second release restores only version
-        // 1, so it rejects such a backup instead of dropping the tail.
+        // A backup that includes unapplied log frames has format version 2. The second Waystation
+        // release restores only version 1, so it rejects such a backup instead of dropping those
+        // frames.
         assertEquals("waystation-backup 1", firstLine("g1/manifest"));
         assertEquals("waystation-backup 2", firstLine("g2/manifest"));
     }

@@ -106,8 +106,8 @@ final class ConcurrencyTest {
     }
 
     /**
-     * Returns a body that identifies its queue and whose remaining bytes all derive from the given
-     * number.
+     * Returns a verifiable message body. It contains the queue number, followed by bytes that are
+     * derived from {@code number}.
      */
     private static ByteBuffer body(long queue, long number) {
         ByteBuffer body = ByteBuffer.allocate(BODY_BYTES);

@@ -26,8 +26,9 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Repeatedly kills a process that writes to one store at a random moment, and checks that every
- * frame reported as durable survives, in order and with its messages and state.
+ * Kills a process at a random moment while it writes to a store, and repeats this on the same
+ * store. Checks that every frame reported as durable survives, in order and with its messages and
+ * state changes.
  */
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory
 @Tag("storage")

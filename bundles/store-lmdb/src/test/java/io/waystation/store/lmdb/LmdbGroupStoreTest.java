@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Tests the state and the lookup of messages by queue, position, key and time. */
+/** Tests a store's key-value state, and its message lookups by queue, position, key and time. */
 final class LmdbGroupStoreTest extends StoreFixture {
     @Test
     void startsEmpty() {

@@ -31,9 +31,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Runs random operations on a store and compares the results with an in-memory model. The sizes are
- * tiny, so that reads span the tail, frozen generations and several segments. A failure reports its
- * seed.
+ * Runs random operations on a store and compares the results with an in-memory model. The store's
+ * size limits are tiny, so that reads span the in-memory tail, data waiting to be flushed and
+ * several segments. A failure reports its seed.
  */
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory, and open() sets the other fields
 final class ModelTest {
@@ -200,7 +200,9 @@ final class ModelTest {
         }
     }
 
-    /** Truncates the unapplied frames, as a strategy does with an uncommitted tail. */
+    /**
+     * Truncates the unapplied frames, as a replication strategy does with an uncommitted log tail.
+     */
     private void truncate() {
         if (unappliedFrames.isEmpty()) {
             return;

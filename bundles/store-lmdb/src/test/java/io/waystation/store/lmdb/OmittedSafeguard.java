@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.util.function.Predicate;
 
 /**
- * A safeguard that is omitted from a recorded run or from the store that is opened afterwards, to
- * prove that the test detects its absence.
+ * A durability safeguard, such as an fsync, that the power failure test omits to prove that it
+ * detects the resulting data loss. The safeguard is omitted either from the recorded disk
+ * operations or from the store that is opened afterwards.
  */
 enum OmittedSafeguard {
     NONE,
@@ -22,7 +23,10 @@ enum OmittedSafeguard {
      * not durable.
      */
     JOURNAL_DIRECTORY_FSYNC,
-    /** Omits LMDB's fsync, so the state can refer to data that the segments may lose. */
+    /**
+     * Omits LMDB's fsync, so the key-value state can refer to segment data that a power failure
+     * loses.
+     */
     LMDB_FSYNC,
     /**
      * Omits the synchronous write of LMDB's meta page, so a commit is not durable when it returns.

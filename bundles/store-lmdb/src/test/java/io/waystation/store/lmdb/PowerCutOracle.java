@@ -87,7 +87,7 @@ final class PowerCutOracle {
         writtenIndex = Math.min(writtenIndex, index);
     }
 
-    /** Records that the pending reset has taken effect. */
+    /** Records that the pending reset of the log has taken effect. */
     void reset() {
         script.reset(resetIndex, resetPosition);
         durableIndex = resetIndex - 1;
@@ -97,8 +97,8 @@ final class PowerCutOracle {
     }
 
     /**
-     * Returns whether the given end position is the target of a pending reset, which means that the
-     * reset has taken effect.
+     * Returns whether a pending log reset restarts the log at the given position. A recovered log
+     * that ends there has therefore been reset.
      */
     boolean isResetTo(long endPosition) {
         return resetPosition == endPosition;

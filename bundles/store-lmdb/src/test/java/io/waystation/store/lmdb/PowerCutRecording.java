@@ -124,7 +124,10 @@ record PowerCutRecording(Path disk, long seed, String flush, List<Phase> phases)
         boolean visit(CrashImage image) throws IOException;
     }
 
-    /** Visits about {@code count} disk images, taken at points spread over all phases. */
+    /**
+     * Visits about {@code count} disk images. Each simulates a power failure after a different disk
+     * operation, spread over all phases of the recording.
+     */
     void forEachImage(OmittedSafeguard fault, int count, ImageVisitor visitor) throws IOException {
         long all = phases.stream().mapToLong(phase -> phase.operations.size()).sum();
         for (int i = 0; i < phases.size(); i++) {

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 /**
  * Generates the frames that a test run writes, and thereby the expected content of its store. Each
  * frame is determined by the seed, the preceding frames, and the number of times that the log was
- * opened or truncated. A run therefore only has to record its progress. A frame that replaces a
- * lost frame has different content. Not thread-safe.
+ * opened or truncated. A run can therefore be reproduced from its progress events alone. A frame
+ * that replaces a lost frame has different content. Not thread-safe.
  */
 final class PowerCutScript {
     static final int QUEUES = 5;
@@ -224,7 +224,9 @@ final class PowerCutScript {
         return 0;
     }
 
-    /** Returns the state after the frame with the given index has been applied. */
+    /**
+     * Returns the expected key-value state after the frame with the given index has been applied.
+     */
     Map<String, String> state(long index) {
         Map<String, String> state = new TreeMap<>();
         for (long i = startIndex; i <= index; i++) {

@@ -37,8 +37,9 @@ final class PowerCutTest {
             Integer.getInteger("powercut.images", Boolean.getBoolean("waystation.full") ? 500 : 50);
 
     /**
-     * The maximum number of images per omitted safeguard. About one image in forty exposes the
-     * rarest fault, and the test stops at the first that does.
+     * The maximum number of disk images to check per omitted safeguard. For the omission that is
+     * hardest to detect, about one image in forty fails verification. The test stops at the first
+     * such image.
      */
     private static final int IMAGES_WITH_FAULT = 1000;
 
@@ -152,7 +153,8 @@ final class PowerCutTest {
                 verifyInChildProcess(OmittedSafeguard.NONE, CHILD_PROCESS_IMAGES),
                 () -> "without a fault: " + lastOutput());
         boolean isDetected = false;
-        // The recorded operations vary between runs, so a few images may not expose the fault.
+        // The recorded operations vary between runs, so a small sample of disk images may miss the
+        // fault. Double the sample until the fault is detected.
         for (int i = CHILD_PROCESS_IMAGES; i <= CHILD_PROCESS_IMAGES_MAX && !isDetected; i *= 2) {
             isDetected = verifyInChildProcess(fault, i) != 0;
         }

@@ -132,8 +132,9 @@ final class PowerCutWriter {
     }
 
     private void append(int count) {
-        // Recording this event makes the oracle generate the frames. Other processes generate the
-        // same frames by replaying the event.
+        // Recording this event makes the oracle, which models the store's expected content,
+        // generate the frames to append. Other processes generate the same frames by replaying the
+        // event.
         recordEvent("append " + count);
         long last = oracle.script().lastIndex();
         List<LogFrame> frames = oracle.script().last(count).stream().map(Entry::frame).toList();

@@ -120,8 +120,8 @@ final class SnapshotTest {
     }
 
     /**
-     * A snapshot must include dropped segments, because the state, which is copied first, may still
-     * list them.
+     * A snapshot must include segments that retention has dropped but not yet deleted. The state
+     * environment is copied first and may still list them.
      */
     @Test
     void includesSegmentsDroppedButNotYetDeleted() throws InterruptedException {

@@ -41,7 +41,7 @@ final class StoreFeeder {
         return this;
     }
 
-    /** Adds a message to the record; returns its position. */
+    /** Adds a message to the record that is being built, and returns the message's log position. */
     long message(long queue, int tagsHash, ByteBuffer body, long... keys) {
         begin();
         long offset = nextOffsets.computeIfAbsent(queue, q -> store.queue(q).nextOffset());
@@ -49,7 +49,7 @@ final class StoreFeeder {
         return put(builder, queue, offset, tagsHash, body, keys);
     }
 
-    /** Adds a message to a record; returns its position. */
+    /** Adds a message to the record in {@code builder}, and returns the message's log position. */
     static long put(
             BatchBuilder builder,
             long queue,
@@ -94,7 +94,10 @@ final class StoreFeeder {
         return this;
     }
 
-    /** Puts a key that is known not to exist in the state. */
+    /**
+     * Adds a put of a new key to the pending state changes. The key must not exist in the state
+     * yet.
+     */
     StoreFeeder putNew(String key, String value) {
         changes.putNew(bytes(key).array(), bytes(value).array());
         return this;

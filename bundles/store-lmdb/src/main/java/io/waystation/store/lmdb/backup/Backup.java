@@ -143,7 +143,7 @@ public final class Backup {
         install(store, replaces, this::copyTo);
     }
 
-    /** Writes a store's files into a directory. */
+    /** A callback that writes the files of a restored store into a directory. */
     @FunctionalInterface
     interface Content {
         void writeTo(Path directory) throws IOException;
@@ -171,8 +171,8 @@ public final class Backup {
     }
 
     /**
-     * Checks that no restore into a directory was interrupted. Call it before opening a store,
-     * which would otherwise start empty.
+     * Checks that no restore into a store's directory was interrupted. Call it before opening the
+     * store, which would otherwise start empty after such an interruption.
      *
      * @throws WaystationException ({@code FATAL}) if a restore was interrupted
      */

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * An earlier backup whose sealed segments an incremental backup shares through hard links.
- * Immutable.
+ * The base of an incremental backup: an earlier backup whose sealed segment files are hard-linked
+ * instead of copied again. Immutable.
  */
 public final class BackupBase {
     /** The empty base, which shares no files and is used for a full backup. */

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The manifest of a backup set, which consists of the backups of several groups and the settings.
- * It is written before the first group, and rewritten after the last with the checksums of all
- * group manifests and of the settings. Earlier releases neither write nor read it. Immutable;
- * methods fail with a {@link WaystationException} ({@code ERROR}).
+ * The manifest of a backup set, which consists of the backups of several broker groups and of the
+ * settings. The manifest is first written before any group is backed up. It is rewritten after the
+ * last group, with the checksums of all group manifests and of the settings. Earlier releases
+ * neither write nor read it. Immutable; methods fail with a {@link WaystationException} ({@code
+ * ERROR}).
  *
  * <p>The file consists of {@code KEY VALUE} lines and ends with its own checksum.
  */
@@ -115,7 +116,10 @@ public final class BackupSet {
         }
     }
 
-    /** Returns the directories of the groups, after checking that the backup has all of them. */
+    /**
+     * Returns the backup directory of each broker group in this set, after checking that none is
+     * missing.
+     */
     List<Path> groups() {
         List<String> missing = values(GROUP).stream().filter(group -> !hasGroup(group)).toList();
         Check.input(

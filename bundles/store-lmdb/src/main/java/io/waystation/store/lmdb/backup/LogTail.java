@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The frames that follow a backup's snapshot, stored as a {@link RestoreLog}. A replica without a
- * master cannot determine which of its unapplied frames were acknowledged, so its backup includes
- * them all.
+ * The log frames that are newer than a backup's snapshot, stored as a {@link RestoreLog}. A replica
+ * whose group has no master cannot determine which of its unapplied frames were acknowledged, so
+ * its backup includes them all.
  */
 final class LogTail {
     private LogTail() {}
@@ -62,7 +62,10 @@ final class LogTail {
                 Category.RETRY, "a new master has replaced the end of the log; repeat the backup");
     }
 
-    /** Visits the records in the tail of a backup or snapshot. */
+    /**
+     * Visits the records in a backup's or snapshot's log tail, which holds the frames that were not
+     * yet applied.
+     */
     static void visitRecords(Path directory, Consumer<BatchRecord> visitor) {
         visit(
                 directory,
@@ -73,7 +76,9 @@ final class LogTail {
                 });
     }
 
-    /** Counts the messages in the tail of a backup. */
+    /**
+     * Counts the messages in a backup's log tail, which holds the frames that were not yet applied.
+     */
     static long countMessages(Path directory) {
         long[] messages = {0};
         visitRecords(
@@ -87,7 +92,9 @@ final class LogTail {
         return messages[0];
     }
 
-    /** Visits the tail of a backup or snapshot, if it has one. */
+    /**
+     * Visits the unapplied log frames that are stored with a backup or snapshot, if there are any.
+     */
     static void visit(Path directory, Consumer<LogFrame> visitor) {
         try {
             if (Files.exists(RestoreLog.in(directory))) {

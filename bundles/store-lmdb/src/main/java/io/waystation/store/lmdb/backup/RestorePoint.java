@@ -108,7 +108,10 @@ public final class RestorePoint {
         return new RestorePoint(backup, base, reached[0]);
     }
 
-    /** Visits the frames of the snapshot and then of the tail, until the visitor returns false. */
+    /**
+     * Visits a backup's log frames from an index on, until the visitor returns false. The
+     * snapshot's frames come first, then the unapplied frames stored with it.
+     */
     private static void visit(Backup backup, long fromIndex, Predicate<LogFrame> visitor) {
         boolean[] continues = {true};
         new SnapshotReader(backup.directory())
@@ -159,14 +162,14 @@ public final class RestorePoint {
         return backup;
     }
 
-    /** Returns the position before which everything is restored. */
+    /** Returns the log position before which all data is restored. */
     public long position() {
         return end.position;
     }
 
     /**
-     * Writes the store, as {@link Backup#restoreTo} does. The broker replays the remaining frames
-     * when it opens the store.
+     * Restores a store to this restore point, as {@link Backup#restoreTo} does for a whole backup.
+     * The broker replays the frames after the snapshot when it opens the store.
      *
      * @param offsetGap the gap to leave between the backup's end and the positions and offsets of
      *     new messages. With 0, new messages reuse positions and offsets that were assigned after

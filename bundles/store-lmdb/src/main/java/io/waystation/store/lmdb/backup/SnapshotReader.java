@@ -29,7 +29,7 @@ final class SnapshotReader {
         this.directory = directory;
     }
 
-    /** Returns the log position before which the copy contains all data. */
+    /** Returns the log position before which the snapshot contains all data. */
     long endPosition() {
         return end().position();
     }
@@ -40,7 +40,7 @@ final class SnapshotReader {
         return segments.isEmpty() ? state().end() : ReadOnlySegment.of(segments.getLast()).end();
     }
 
-    /** Returns the store time of the last record, if the copy holds a record. */
+    /** Returns the store time of the snapshot's last record, or empty if it has no record. */
     OptionalLong lastTimeMs() {
         return segments().stream()
                 .mapToLong(ReadOnlySegment::lastTimeMs)

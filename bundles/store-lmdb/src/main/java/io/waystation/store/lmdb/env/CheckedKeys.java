@@ -13,8 +13,8 @@ import java.util.TreeMap;
  */
 final class CheckedKeys {
     /**
-     * The maximum number of ranges. When it is reached, all ranges are discarded and are checked
-     * again on their next use.
+     * The maximum number of checked key ranges to keep. When it is reached, all ranges are
+     * discarded, and their pages are checked again on their next use.
      */
     private static final int RANGES_MAX = 256;
 

@@ -40,7 +40,10 @@ public final class Environment {
 
     private static final int LOCK_BYTES = READERS_MAX * 64 + 4096;
 
-    /** The timeout for readers to finish before the environment is reopened. */
+    /**
+     * How long to wait for open read transactions to finish before the environment is closed and
+     * reopened.
+     */
     private static final long READERS_TIMEOUT_S = 10;
 
     private final PageGuard guard;

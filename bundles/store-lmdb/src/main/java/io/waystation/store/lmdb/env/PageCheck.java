@@ -41,10 +41,10 @@ final class PageCheck {
     private long firstBadPage = NO_PAGE;
 
     /**
-     * Creates a check of one commit.
+     * Creates a check of the B-tree pages of one LMDB commit.
      *
-     * @param freesValues whether large values in the file are replaced; only then does LMDB read
-     *     the headers of their overflow pages
+     * @param freesValues whether large values in the file are ever replaced; only then does LMDB
+     *     read the headers of their overflow pages
      */
     PageCheck(LmdbFile file, Meta meta, boolean freesValues) throws IOException {
         this.file = file;
@@ -86,7 +86,7 @@ final class PageCheck {
     /**
      * Checks only the pages that a single cursor move from or to a key can visit. These are the
      * pages on the paths from the root to the key's leaf and to the two adjacent leaves. If they
-     * are intact, adds the leaf's key range to {@code checked} and returns true.
+     * are intact, adds the key range of the key's leaf to {@code checked} and returns true.
      */
     boolean runAround(byte[] key, CheckedKeys checked) throws IOException {
         Leaf leaf = descend(key, false);
@@ -100,8 +100,9 @@ final class PageCheck {
     }
 
     /**
-     * Returns the leaf that covers a key or, if {@code isBelow} is true, the keys just below it.
-     * Returns null if a page on the path is invalid.
+     * Descends the B-tree to the leaf page that covers a key. If {@code isBelow} is true, descends
+     * instead to the leaf that covers the keys just below it. Returns null if a page on the path is
+     * invalid.
      */
     private @Nullable Leaf descend(byte[] key, boolean isBelow) throws IOException {
         Leaf range = new Leaf();
@@ -136,7 +137,8 @@ final class PageCheck {
     }
 
     /**
-     * Returns the key at which a limited traversal continues, or null if it has reached the end.
+     * Returns the key from which the next step of an incremental traversal continues, or null if
+     * the traversal is complete.
      */
     byte @Nullable [] nextKey() {
         return nextKey;

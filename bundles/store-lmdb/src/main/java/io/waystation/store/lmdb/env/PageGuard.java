@@ -33,9 +33,9 @@ public final class PageGuard {
     private volatile boolean isClosed;
 
     /**
-     * Creates the guard of the environment in a directory.
+     * Creates the page guard for the LMDB environment in a directory.
      *
-     * @param freesValues whether large values in it are replaced or deleted
+     * @param freesValues whether large values in the environment are ever replaced or deleted
      */
     public PageGuard(Path directory, StoreHealth health, boolean freesValues) {
         this.path = directory.resolve(Environment.DATA_FILE);
@@ -47,7 +47,7 @@ public final class PageGuard {
         return Directories.parent(path);
     }
 
-    /** Records that the file is damaged, and returns the error. */
+    /** Records that the guarded file is damaged, and returns the exception to throw. */
     public StoreDamagedException damaged(String problem) {
         return health.damaged(path + " is damaged: " + problem);
     }
@@ -73,7 +73,10 @@ public final class PageGuard {
         }
     }
 
-    /** Returns whether {@link #checkMove} has anything to check. */
+    /**
+     * Returns whether cursor moves must be validated with {@link #checkMove}, because pages are
+     * checked lazily or damage has been found.
+     */
     boolean checksMoves() {
         return checkedKeys != null || damage != null;
     }
@@ -119,8 +122,8 @@ public final class PageGuard {
         if (known == null || !known.isTruncated()) {
             try (LmdbFile file = LmdbFile.open(path)) {
                 Meta meta = meta(file);
-                // An intact file can also be short, because LMDB does not write pages that were
-                // freed in the transaction that allocated them.
+                // A file that ends before its last allocated page may still be intact. LMDB does
+                // not write pages that were freed in the transaction that allocated them.
                 boolean isShort = meta.lastPage() >= file.length() / meta.pageBytes();
                 boolean isRequired = isShort || (!isChecked && health.isSuspect());
                 long pages = meta.main().pages() + meta.free().pages();

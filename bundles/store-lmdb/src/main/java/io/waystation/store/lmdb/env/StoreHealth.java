@@ -31,8 +31,9 @@ public final class StoreHealth {
     private static final String IN_USE = "in-use";
 
     /**
-     * The budget of B-tree pages that are checked as files are opened, even after a clean shutdown.
-     * The limit keeps these checks from delaying the first reads for long.
+     * The total number of B-tree pages that may be checked as a precaution when files are opened,
+     * even after a clean shutdown. The limit keeps these checks from delaying the first reads for
+     * long.
      */
     private static final long ROUTINE_PAGES_MAX = 4096;
 
@@ -102,7 +103,7 @@ public final class StoreHealth {
         return Optional.ofNullable(damage);
     }
 
-    /** Records a failed read and returns its error. */
+    /** Records that a read found damaged data, and returns the exception to throw. */
     public StoreDamagedException damaged(String problem) {
         return record(new StoreDamagedException(Category.ERROR, problem));
     }

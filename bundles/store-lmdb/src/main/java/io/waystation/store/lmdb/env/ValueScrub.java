@@ -9,14 +9,16 @@ import java.nio.ByteBuffer;
  * thread-safe.
  */
 public final class ValueScrub {
-    /** The number of bytes after which a step ends. */
+    /** The number of bytes that one verification step reads before it returns. */
     public static final int STEP_BYTES = 1 << 20;
 
     private final int endTag;
     private byte[] nextKey = {0};
     private boolean isDone;
 
-    /** Creates a pass over the keys whose first byte is below {@code endTag}. */
+    /**
+     * Creates a pass that verifies the values of all keys whose first byte is below {@code endTag}.
+     */
     public ValueScrub(int endTag) {
 
         this.endTag = endTag;

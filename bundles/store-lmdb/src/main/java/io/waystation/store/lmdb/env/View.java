@@ -109,7 +109,7 @@ public abstract sealed class View implements AutoCloseable permits ReadView, Wri
                         failed);
     }
 
-    /** Records that this view's file is damaged, and returns the error. */
+    /** Records that this view's file is damaged, and returns the exception to throw. */
     public final StoreDamagedException damaged(String problem) {
         return guard.damaged(problem);
     }

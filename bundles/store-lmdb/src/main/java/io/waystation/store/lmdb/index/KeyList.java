@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * The key hashes and positions of messages that are not yet in LMDB, in apply order. Only the
- * applying thread adds entries. Any thread may read, and must ignore entries beyond the applied
- * position.
+ * The in-memory key index: the key hashes and log positions of messages that are not yet in LMDB,
+ * in the order in which they were applied. Only the applying thread adds entries. Any thread may
+ * read, and must ignore entries beyond the applied position.
  */
 public final class KeyList {
     private static final int INITIAL_CAPACITY = 64;
@@ -53,7 +53,8 @@ public final class KeyList {
     }
 
     /**
-     * Visits the positions of a hash within {@code [from, to)}, newest first.
+     * Visits the log positions in {@code [from, to)} of the messages with a given key hash, newest
+     * first.
      *
      * @return false if the visitor stopped the iteration
      */

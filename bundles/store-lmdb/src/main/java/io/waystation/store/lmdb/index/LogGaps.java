@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The {@linkplain io.waystation.spi.log.EntryKind#HOLE gaps} in the positions of the applied log,
- * which are persisted in the state. Only the applying thread adds gaps; any thread may read.
+ * Tracks the {@linkplain io.waystation.spi.log.EntryKind#HOLE gaps} (ranges of skipped positions)
+ * in the applied log. They are persisted in the store's key-value state. Only the applying thread
+ * adds gaps; any thread may read.
  */
 public final class LogGaps {
     private static final byte[] PREFIX = {0, 'h'};
@@ -16,7 +17,7 @@ public final class LogGaps {
     /** The start and end position of each gap, in ascending order. The array is copy-on-write. */
     private volatile long[] bounds = {};
 
-    /** Loads the gaps from the state. */
+    /** Loads the log gaps from the store's key-value state. */
     public static LogGaps of(StateTable state) {
         LogGaps gaps = new LogGaps();
         state.scan(

@@ -7,8 +7,9 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /**
- * An in-memory run of messages that are not yet in LMDB. Only the applying thread adds messages.
- * Any thread may read, and must ignore messages beyond the applied position.
+ * The in-memory index entries for consecutive messages of one queue that are not yet in LMDB. Only
+ * the applying thread adds entries. Any thread may read, and must ignore entries beyond the applied
+ * position.
  */
 public final class QueueRun implements Run {
     private static final int INITIAL_CAPACITY = 4;

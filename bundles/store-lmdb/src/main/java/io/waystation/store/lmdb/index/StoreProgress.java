@@ -14,7 +14,7 @@ public final class StoreProgress {
 
     /**
      * Makes a frame, its messages and its state changes visible to readers. The caller must hold
-     * the state's lock.
+     * the lock of the key-value state table.
      */
     public void publish(long index, long endPosition) {
         appliedPosition = endPosition;

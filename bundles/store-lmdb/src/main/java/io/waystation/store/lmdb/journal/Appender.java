@@ -55,8 +55,8 @@ final class Appender {
     }
 
     /**
-     * Makes the next frame start at a block boundary, because the preceding frames are or will be
-     * fsynced.
+     * Makes the next frame start at a disk block boundary. The preceding frames are or will be
+     * fsynced, and must not share a block with unsynced frames.
      */
     void startAtBlock() {
         needsBlockAlignment = true;

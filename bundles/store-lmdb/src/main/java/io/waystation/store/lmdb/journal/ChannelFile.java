@@ -20,8 +20,8 @@ final class ChannelFile implements JournalFile {
     private static final int ZEROS_LENGTH = 1 << 20;
 
     /**
-     * The number of bytes after which preallocation fsyncs, so that it never fills the device's
-     * queue.
+     * The number of bytes that preallocation writes between fsyncs, so that it never fills the
+     * device's I/O queue.
      */
     private static final int ZEROS_UNFORCED_MAX = 8 << 20;
 

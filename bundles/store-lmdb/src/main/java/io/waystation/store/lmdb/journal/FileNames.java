@@ -27,7 +27,10 @@ final class FileNames {
         return SPARE_PREFIX + HexFormat.of().toHexDigits(number) + SUFFIX;
     }
 
-    /** Returns the sequence number in the name of a live file, or -1 for any other name. */
+    /**
+     * Returns the sequence number in a file name of the form {@code journal-<sequence>.log}, or -1
+     * for any other name.
+     */
     static long liveSequence(String name) {
         return number(name, LIVE_PREFIX);
     }

@@ -74,8 +74,8 @@ record FrameHeader(
     }
 
     /**
-     * Completes a header that starts at {@code at} and whose bytes 0 to 43 are filled in: writes
-     * its CRC and chain checksum, and returns the chain checksum.
+     * Writes the CRC and the chain checksum into the frame header that starts at {@code at}, and
+     * returns the chain checksum. Bytes 0 to 43 of the header must already be filled in.
      */
     static long seal(ByteBuffer header, int at, CRC32C scratch, long chainBefore) {
         int crc = crc(header, at, CRC_AT, scratch);

@@ -101,7 +101,7 @@ final class FrameReader {
     }
 
     /**
-     * Loads a range of the file into the window, and returns false if the file ends before the
+     * Loads a range of the file into the read buffer, and returns false if the file ends before the
      * range does.
      */
     private boolean load(long offset, int length) throws IOException {

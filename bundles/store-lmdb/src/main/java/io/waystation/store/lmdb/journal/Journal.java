@@ -21,9 +21,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * The write-ahead journal, which holds the newest part of a group's log as chained frames in
- * recycled files. A frame survives a process crash once {@link #append} has returned, and a power
- * failure once {@link #force} has returned.
+ * The write-ahead journal, which holds the newest part of a broker group's log as checksum-chained
+ * frames in recycled files. A frame survives a process crash once {@link #append} has returned, and
+ * a power failure once {@link #force} has returned.
  *
  * <p>Only one thread at a time may append, truncate, reset or close. Other threads may call {@link
  * #force} and {@link #recycle} concurrently. Any thread may read, without locking. The owner must
@@ -51,7 +51,10 @@ public final class Journal implements AutoCloseable {
 
     private final ReentrantLock forceLock = new ReentrantLock();
 
-    /** Guards the appender. An fsync holds it only briefly, before and after its I/O. */
+    /**
+     * Guards the appender. {@link #force} holds this lock only briefly before and after the fsync,
+     * not during it.
+     */
     private final ReentrantLock writeLock = new ReentrantLock();
 
     private final Appender appender;
@@ -123,8 +126,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns the total size of the live files, counting only the written part of the last one.
-     * Does not block.
+     * Returns the total size of the files that contain log frames, counting only the written part
+     * of the last one. Does not block.
      */
     public long bytesInUse() {
         return live.bytesInUse();
@@ -139,8 +142,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Returns the usage up to which appends are never rejected for lack of capacity. It is {@link
-     * #bytesMax} minus the size of one file.
+     * Returns the value of {@link #bytesInUse} up to which appends are never rejected for lack of
+     * capacity. It is {@link #bytesMax} minus the size of one file.
      */
     public long bytesGuaranteed() {
         return settings.totalBytesMax() - settings.fileBytes();
@@ -180,9 +183,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Handles a failed write and returns the exception to throw. Files are preallocated, so a full
-     * disk can cause this only on a copy-on-write file system. In that case a new incarnation is
-     * started, which invalidates any partly written frames.
+     * Handles a failed write and returns the exception to throw. Files are preallocated, so a write
+     * can run out of disk space only on a copy-on-write file system. In that case the journal
+     * starts a new incarnation (a number stamped on every frame). Recovery then ignores any partly
+     * written frames, because they carry the old number.
      */
     private WaystationException handleAppendFailure(IOException cause) {
         lockAll();
@@ -241,9 +245,8 @@ public final class Journal implements AutoCloseable {
         }
         writeLock.lock();
         try {
-            // Start the next frame at a block boundary again. It will be the first frame whose
-            // header records this fsync, and recovery searches for such frames only at block
-            // boundaries.
+            // Align the next frame to a block boundary. Its header will be the first to record this
+            // fsync, and recovery searches for such headers only at block boundaries.
             appender.startAtBlock();
             live.markForced(target);
         } finally {
@@ -334,7 +337,8 @@ public final class Journal implements AutoCloseable {
             for (LiveFile file = removeFirst(firstIndexNeeded);
                     file != null;
                     file = removeFirst(firstIndexNeeded)) {
-                // Make each removal durable before the next, so that a crash never leaves a gap.
+                // Make each file's removal durable before removing the next, so that a crash never
+                // leaves a gap in the file sequence.
                 pool.recycle(file.file);
             }
         } catch (IOException e) {

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Opens a journal in two phases: it first reads and validates all files without changing anything,
- * and then starts a new incarnation at the recovered end of the log. An instance is used once, by
- * one thread.
+ * Opens a journal in two phases. It first reads and validates all files without changing anything.
+ * It then starts a new journal incarnation (see {@link StartRecord}) at the recovered end of the
+ * log. An instance is used once, by one thread.
  */
 final class JournalLoader {
     private static final Logger LOG = LoggerFactory.getLogger(JournalLoader.class);
@@ -30,13 +30,16 @@ final class JournalLoader {
     final FilePool pool;
     final MetaFiles meta;
 
-    /** The live files of the log, set by {@link #run}. */
+    /** The journal files that contain the log's frames, set by {@link #run}. */
     final List<LiveFile> live = new ArrayList<>();
 
     /** The end of the log, set by {@link #run}. */
     LogEnd tail = new LogEnd();
 
-    /** The files that are named like live files but are not part of the log, in sequence order. */
+    /**
+     * The files that are named {@code journal-<sequence>.log} but are no longer part of the log, in
+     * sequence order.
+     */
     private final List<JournalFile> stale = new ArrayList<>();
 
     private final SortedMap<Long, JournalFile> filesBySequence = new TreeMap<>();
@@ -182,7 +185,10 @@ final class JournalLoader {
         startFile.put(start.withFirstSequence(FIRST_SEQUENCE));
     }
 
-    /** Fsyncs the recovered log, and only then starts a new incarnation. */
+    /**
+     * Fsyncs the recovered log, and only then starts a new journal incarnation (see {@link
+     * StartRecord}).
+     */
     private void startIncarnation(StartRecord before) throws IOException {
         if (!before.isStopped() && tail.index >= before.keptIndex()) {
             LOG.info("Journal {} recovered up to index {}", directory, tail.index);

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads frames without locking while other threads append, truncate and recycle. A frame that fails
- * validation counts as damage only if the log still has it at the same place afterwards.
- * Thread-safe.
+ * Reads journal frames without locking while other threads append, truncate and recycle. A read can
+ * therefore fail validation because of a concurrent change. The failure is reported as damage only
+ * if the journal still has that frame at the same location afterwards. Thread-safe.
  */
 final class JournalReader {
     private static final String FRAME_CHANGED = "the frame has changed since it was written";

@@ -31,8 +31,9 @@ final class LiveFile {
     }
 
     /**
-     * Turns a spare file into a live file. The header is made durable before the rename, and the
-     * rename before this method returns.
+     * Turns a preallocated spare file into the journal's next file by writing its header and
+     * renaming it. The header is made durable before the rename, and the rename before this method
+     * returns.
      */
     static LiveFile begin(Path directory, JournalFiles files, JournalFile spare, FileHeader header)
             throws IOException {

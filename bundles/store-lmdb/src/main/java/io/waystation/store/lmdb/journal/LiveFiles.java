@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The ordered list of a journal's live files, which is never empty. It is copy-on-write: one thread
- * at a time may change it, and any thread may read it.
+ * The ordered list of the journal files that contain log frames. The list is never empty. It is
+ * copy-on-write: one thread at a time may change it, and any thread may read it.
  */
 final class LiveFiles {
     private volatile LiveFile[] files;

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Finds the end of the log after a shutdown or crash. It only reads, so a damaged journal is left
- * unchanged.
+ * Finds the end of the journal's log after a shutdown or crash. It only reads, so a damaged journal
+ * is left unchanged.
  *
- * <p>The log ends before the first frame that does not continue the chain. This is normally the
- * torn tail of a power failure. It is reported as damage if there is evidence that the missing
- * frame was fsynced: the current incarnation started after it, the journal was closed after it, or
- * a later frame records it as fsynced. Not thread-safe.
+ * <p>The log ends before the first frame that does not continue the checksum chain. This is
+ * normally a torn write from a power failure. It is reported as damage if the missing frame is
+ * known to have been fsynced. That is the case if the frame was in the log when the journal was
+ * last opened, truncated or closed, or if a later frame records it as fsynced. Not thread-safe.
  */
 final class Recovery {
     private final StartRecord start;
@@ -26,13 +26,16 @@ final class Recovery {
     private final FrameReader reader = new FrameReader();
     private final LogEnd tail;
 
-    /** The header of the successor frame that {@link #find} located at {@code foundAt}. */
+    /**
+     * The header of the log's next frame, which {@link #find} located at file offset {@code
+     * foundAt}.
+     */
     private @Nullable FrameHeader found;
 
     private long foundAt;
 
     /**
-     * Creates a recovery.
+     * Creates a recovery scan of a journal's files.
      *
      * @param files at least one file, with consecutive sequence numbers
      */
@@ -68,8 +71,9 @@ final class Recovery {
     }
 
     /**
-     * Returns whether a file continues the log. Its header may come from an earlier incarnation if
-     * the file was still empty when the current incarnation started.
+     * Returns whether the file with the given header continues the log. The header may come from an
+     * earlier journal incarnation (see {@link StartRecord}) if the file was still empty when the
+     * current one started.
      */
     private boolean continues(FileHeader next) {
         boolean isValidIncarnation =
@@ -96,10 +100,10 @@ final class Recovery {
     }
 
     /**
-     * Finds the next frame. It starts where the previous frame ends, or at the next block boundary
-     * if an fsync or a new incarnation came between them, or in the next file. Any of these places
-     * may hold stale data from an earlier incarnation, so the candidate with the latest incarnation
-     * is chosen.
+     * Finds the log's next frame, which can be in three places: directly after the previous frame,
+     * at the next block boundary (after an fsync or a new journal incarnation), or in the next
+     * file. Any of these places may hold a stale frame from an earlier incarnation, so the
+     * candidate with the latest incarnation is chosen.
      */
     private boolean find(LiveFile file, @Nullable FileHeader next) throws IOException {
         long adjacent = tail.offset;
@@ -166,7 +170,8 @@ final class Recovery {
     }
 
     /**
-     * Fails if a later frame of the current incarnation records that the missing frame was fsynced.
+     * Fails if the log ends too early: a later frame of the journal's current incarnation records
+     * that the first missing frame had been fsynced.
      */
     private void checkLaterFrames(LiveFile last, LiveFile file, long from) throws IOException {
         reader.open(file.file);

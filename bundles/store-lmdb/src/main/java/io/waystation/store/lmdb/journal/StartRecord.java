@@ -41,8 +41,8 @@ record StartRecord(
     private static final int CRC_AT = 72;
 
     /**
-     * Returns the record of a new incarnation that starts at the given end of the log, up to which
-     * all frames must be fsynced.
+     * Returns the start record for the journal's next incarnation, which begins at the log end
+     * {@code kept}. All frames up to that end must have been fsynced.
      */
     StartRecord next(long nextIncarnation, LogEnd kept, long sequence) {
         return new StartRecord(

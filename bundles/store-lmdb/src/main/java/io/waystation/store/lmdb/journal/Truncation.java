@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Truncates and resets the log. Each operation starts a new {@linkplain StartRecord incarnation},
- * which invalidates all frames that earlier incarnations wrote after the new end. After a crash,
- * the log ends either at its new end or at its old one. The caller must exclude all other writers,
- * and must fsync the frames that are kept.
+ * Truncates and resets the journal's log. Each operation starts a new journal {@linkplain
+ * StartRecord incarnation}, whose number is stamped on every later frame. Recovery ignores frames
+ * after the new end that carry an older number. After a crash, the log ends either at its new end
+ * or at its old one. The caller must exclude all other writers, and must fsync the frames that are
+ * kept.
  */
 final class Truncation {
     private final Path directory;
@@ -64,7 +65,8 @@ final class Truncation {
     }
 
     /**
-     * Starts a new incarnation at the given end of the log, and stores its number in {@code kept}.
+     * Starts a new journal incarnation (see {@link StartRecord}) at the log end {@code kept}, and
+     * stores the new incarnation number in {@code kept}.
      */
     void startIncarnation(LogEnd kept) throws IOException {
         StartRecord before = startFile.get();
@@ -88,8 +90,8 @@ final class Truncation {
         empty.position = nextPosition;
         empty.chain = FrameHeader.chain(appender.tail().chain, 0, incarnation);
         empty.offset = FileHeader.LENGTH;
-        // Write the new file's header with the old incarnation, so that recovery treats the file as
-        // stale until the start record refers to it.
+        // Write the new file's header with the journal's old incarnation number. Recovery then
+        // treats the file as stale until the start record has been updated to refer to it.
         empty.incarnation = before.incarnation();
         long sequence = live.last().header.sequence() + 1;
         FileHeader header = Appender.headerFor(empty, sequence, 0, spare.size());

@@ -107,7 +107,10 @@ final class BlockChecksums implements StoreScrub {
         }
     }
 
-    /** Writes the checksums of a completed pass, unless the segment already has them. */
+    /**
+     * Writes the block checksums that this pass computed to the segment's {@code checksums} file,
+     * unless the file already existed.
+     */
     void save() throws IOException {
         if (stored == null) {
             int end = computed.position();

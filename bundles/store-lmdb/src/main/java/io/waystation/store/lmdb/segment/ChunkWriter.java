@@ -8,14 +8,15 @@ import io.waystation.store.lmdb.env.WriteTxn;
 import java.nio.ByteBuffer;
 
 /**
- * Writes frames to a segment. Records are packed into chunks, each a contiguous range of the log.
- * Each chunk has a frame table, which also stores the payloads of frames without a record. A mark
- * is added to the time index about every 64 KiB. Not thread-safe.
+ * Writes log frames to a segment. Records are packed into chunks, each of which is one LMDB value
+ * with a contiguous range of the log. Each chunk has a frame table, which lists its frames and
+ * stores the payloads of frames that have no record. An entry is added to the sparse time index
+ * about every 64 KiB. Not thread-safe.
  */
 final class ChunkWriter implements FrameSource.Visitor {
     /**
-     * The maximum size of a chunk. Together with LMDB's 16-byte page header, it exactly fills its
-     * overflow pages.
+     * The maximum size of a chunk of log records. A chunk of this size and LMDB's 16-byte page
+     * header exactly fill a whole number of overflow pages.
      */
     static final int CHUNK_BYTES = (64 << 10) - 16;
 

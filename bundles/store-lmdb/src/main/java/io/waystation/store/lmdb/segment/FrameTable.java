@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/** The frame table of one chunk, read in place from LMDB. It is valid while its view is open. */
+/**
+ * A table with the term, kind and length of each frame in one chunk of a segment's log. It is read
+ * in place from LMDB, and is valid while the view from which it was read is open.
+ */
 final class FrameTable {
     private final long firstIndex;
     private final ByteBuffer value;
@@ -18,7 +21,10 @@ final class FrameTable {
         this.value = value;
     }
 
-    /** Returns the last table that starts at or before an index, or null if there is none. */
+    /**
+     * Returns the last frame table that starts at or before a frame index, or null if there is
+     * none.
+     */
     static @Nullable FrameTable at(View view, long index) {
         ByteBuffer key = SegmentKeys.frames(view.newKey(), index);
         if (!view.floor(key, SegmentKeys.TAG_LENGTH)) {

@@ -17,7 +17,10 @@ final class KeyBlocks {
 
     private KeyBlocks() {}
 
-    /** Writes one run. Pairs must be added in ascending order, with hashes compared as unsigned. */
+    /**
+     * Writes one sorted run of the key index. The (hash, position) pairs must be added in ascending
+     * order, with hashes compared as unsigned.
+     */
     static final class Writer {
         private final WriteTxn txn;
         private final int run;
@@ -58,14 +61,16 @@ final class KeyBlocks {
     }
 
     /**
-     * Visits the positions of a hash within {@code [from, to)}, newest first.
+     * Visits the log positions in {@code [from, to)} that one run of the key index lists for a key
+     * hash, newest first.
      *
      * @return false if the visitor stopped the iteration
      */
     static boolean walk(View view, int run, int hash, long from, long to, LongPredicate visitor) {
         long before = to;
         while (before > from) {
-            // Find the last block that starts at or before the greatest pair not yet visited.
+            // Find the last block that starts at or before the greatest (hash, position) pair not
+            // yet visited.
             ByteBuffer key = SegmentKeys.keys(view.newKey(), run, hash, before - 1);
             if (!view.floor(key, SegmentKeys.KEYS_PREFIX_LENGTH)) {
                 return true;

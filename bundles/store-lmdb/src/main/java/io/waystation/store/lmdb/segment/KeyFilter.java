@@ -81,7 +81,10 @@ final class KeyFilter {
         return (int) ((bits >>> 33) % pages);
     }
 
-    /** Returns the bit for a probe, by double hashing with two 14-bit parts of the hash. */
+    /**
+     * Returns the Bloom filter bit for the given probe number. It uses double hashing with two
+     * 14-bit parts of the hash.
+     */
     private static int bit(long bits, int probe) {
         int first = (int) bits;
         int second = (int) (bits >>> 14) | 1;

@@ -80,8 +80,8 @@ final class KeyMerge {
     }
 
     /**
-     * Loads the first block at or after a pair. The block is copied, because writes can move LMDB's
-     * data.
+     * Loads the first block of this run that starts at or after the given (hash, position) pair.
+     * The block is copied, because writes can move LMDB's data.
      */
     private void load(int hash, long position) {
         entry = 0;

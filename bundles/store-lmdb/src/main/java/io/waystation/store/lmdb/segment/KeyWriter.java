@@ -15,7 +15,10 @@ import java.util.List;
  * merged into it, so that a low message rate does not create many tiny runs.
  */
 final class KeyWriter {
-    /** The number of entries above which a run is not merged until its segment is sealed. */
+    /**
+     * The maximum number of entries in a small run of the key index. Larger runs are merged only
+     * when their segment is sealed.
+     */
     private static final int SMALL_RUN_ENTRIES = 16_384;
 
     private final WriteTxn txn;

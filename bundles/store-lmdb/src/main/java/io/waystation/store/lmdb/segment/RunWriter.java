@@ -44,8 +44,8 @@ final class RunWriter {
     }
 
     /**
-     * Extends the stored run that ends at the first new offset, if there is one with room. Returns
-     * the next ordinal to write.
+     * Appends index entries to the queue's last stored run, if that run has room and ends at the
+     * first new offset. Returns the ordinal of the first entry that remains to be written.
      */
     private int extendLastRun(long queue, Run run, int from, int to) {
         long offset = run.firstOffset() + from;

@@ -50,7 +50,9 @@ public final class Segment {
     private volatile SegmentRow row;
     private volatile @Nullable Environment environment;
 
-    /** The retired environments, which may still have readers. */
+    /**
+     * The LMDB environments that this segment has stopped using, but that may still have readers.
+     */
     private final List<Environment> retired = new ArrayList<>();
 
     private volatile boolean isSealed;
@@ -95,7 +97,7 @@ public final class Segment {
         return guard;
     }
 
-    /** Records that this segment is damaged, and returns the error. */
+    /** Records that this segment is damaged, and returns the exception to throw. */
     public StoreDamagedException damaged(String problem) {
         return guard.damaged(problem);
     }
@@ -199,13 +201,13 @@ public final class Segment {
     }
 
     /**
-     * Makes this segment immutable: merges its key runs, builds their Bloom filter and closes it
-     * for writing.
+     * Makes this segment immutable: merges the sorted runs of its key index, builds a Bloom filter
+     * of the keys and closes the segment for writing.
      */
     void seal() {
         try {
-            // Check the pages first, because the merge reads pages that may have been corrupted on
-            // disk since they were written.
+            // Check LMDB's pages before merging the key index, because the merge reads pages that
+            // may have been corrupted on disk since they were written.
             runToCompletion(guard.scrub());
             mergeKeys();
             recordSize();

@@ -3,16 +3,20 @@ package io.waystation.store.lmdb.segment;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes the keys of a segment's environment: a tag byte followed by big-endian numbers. Chunks
- * have the highest tag, so that they can be written in LMDB's append mode.
+ * Encodes the LMDB keys of a segment: a tag byte for the kind of entry, followed by big-endian
+ * numbers. Chunks of log records have the highest tag, so that they can be written in LMDB's append
+ * mode.
  */
 final class SegmentKeys {
     static final int TAG_LENGTH = 1;
 
-    /** The length of the tag and the queue number. */
+    /** The length of the key prefix that identifies a queue: the tag byte and the queue number. */
     static final int QUEUE_PREFIX_LENGTH = TAG_LENGTH + Long.BYTES;
 
-    /** The length of the tag and the number of a key run. */
+    /**
+     * The length of the key prefix that identifies a sorted run of the key index: the tag byte and
+     * the run number.
+     */
     static final int KEYS_PREFIX_LENGTH = TAG_LENGTH + Integer.BYTES;
 
     private static final byte META = 1;
@@ -23,7 +27,10 @@ final class SegmentKeys {
     private static final byte TIME = 6;
     private static final byte CHUNK = 9;
 
-    /** The first tag whose values have no checksum. The values of all lower tags start with one. */
+    /**
+     * The lowest key tag whose values have no checksum. The values under all lower tags start with
+     * a checksum.
+     */
     static final int FIRST_UNCHECKED_TAG = TIME;
 
     private SegmentKeys() {}
@@ -41,7 +48,10 @@ final class SegmentKeys {
         return key.put(QUEUE).putLong(queue).putLong(firstOffset).flip();
     }
 
-    /** Encodes the key of the block of a key run that starts with the given hash and position. */
+    /**
+     * Encodes the LMDB key of a key index block, from its run number and its first (hash, position)
+     * pair.
+     */
     static ByteBuffer keys(ByteBuffer key, int run, int firstHash, long firstPosition) {
         return key.put(KEYS).putInt(run).putInt(firstHash).putLong(firstPosition).flip();
     }

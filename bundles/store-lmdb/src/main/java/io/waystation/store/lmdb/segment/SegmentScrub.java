@@ -69,7 +69,8 @@ public final class SegmentScrub implements StoreScrub {
     }
 
     /**
-     * Saves the checksums of a verified segment that has none because an earlier release sealed it.
+     * Saves the block checksums of a verified segment. Segments that an earlier release sealed have
+     * no checksum file yet.
      */
     private void save(BlockChecksums checksums) {
         try {

@@ -68,7 +68,8 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /**
-     * Returns the last run of a queue that starts at or before an offset, or null if there is none.
+     * Returns the last run of a queue's index entries that starts at or before an offset, or null
+     * if there is none.
      */
     public @Nullable StoredRun runAt(long queue, long offset) {
         ByteBuffer key = SegmentKeys.run(view.newKey(), queue, offset);
@@ -76,7 +77,8 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /**
-     * Returns the first run of a queue that starts at or after an offset, or null if there is none.
+     * Returns the first run of a queue's index entries that starts at or after an offset, or null
+     * if there is none.
      */
     public @Nullable StoredRun runFrom(long queue, long offset) {
         ByteBuffer key = SegmentKeys.run(view.newKey(), queue, offset);
@@ -92,7 +94,8 @@ public final class SegmentView implements AutoCloseable {
         if (run == null || last == null || last.position(last.count() - 1) < position) {
             return -1;
         }
-        // Binary-search the offsets for the last run that starts at or before the position.
+        // Binary-search the queue's offsets for the last run of index entries that starts at or
+        // before the log position.
         long low = run.firstOffset();
         long high = last.firstOffset();
         while (low < high) {
@@ -111,7 +114,10 @@ public final class SegmentView implements AutoCloseable {
         return found == null ? -1 : found.firstOffset() + found.ordinalFrom(position);
     }
 
-    /** Returns the position of the last time mark before the given time, or -1 if there is none. */
+    /**
+     * Returns the log position of the last time index entry before the given time, or -1 if there
+     * is none.
+     */
     public long markBefore(long timeMs) {
         ByteBuffer key = SegmentKeys.time(view.newKey(), timeMs, 0);
         return view.floor(key, SegmentKeys.TAG_LENGTH) ? SegmentKeys.secondNumber(view.key()) : -1;

@@ -30,16 +30,17 @@ public final class Segments {
     private static final Logger log = LoggerFactory.getLogger(Segments.class);
 
     /**
-     * The ratio of a segment's map size to its log size. With {@code MAP_EXTRA_BYTES}, it leaves
-     * room for the indexes and for one flush beyond the size limit.
+     * The ratio of a segment's LMDB map size to the size of its log data. Together with {@code
+     * MAP_EXTRA_BYTES}, it leaves room for the indexes and for one flush beyond the segment size
+     * limit.
      */
     private static final long MAP_FACTOR = 4;
 
     private static final long MAP_EXTRA_BYTES = 4L << 30;
 
     /**
-     * The maximum size of a data file that is treated as incompletely created by a crashed process.
-     * It equals two LMDB pages of the largest page size.
+     * The size up to which a segment's data file is assumed to have been left half-created by a
+     * crash. It equals two LMDB pages of the largest page size.
      */
     private static final long UNFINISHED_BYTES_MAX = 64 << 10;
 
@@ -189,8 +190,8 @@ public final class Segments {
     }
 
     /**
-     * Deletes unlisted segments, which remain if a crash came between dropping a segment and
-     * deleting it.
+     * Deletes the segment directories that are not in the segment list. They remain if the process
+     * crashed between dropping a segment and deleting its files.
      */
     private void deleteUnlisted(List<Segment> found) {
         for (Path path : Directories.list(directory)) {
@@ -268,7 +269,8 @@ public final class Segments {
     }
 
     /**
-     * Writes a flush atomically and durably, skipping any frames that are already stored.
+     * Writes the data of one flush to the last segment, atomically and durably. Frames that are
+     * already stored are skipped.
      *
      * @throws LmdbException if the write fails; a retry may succeed
      */
@@ -330,8 +332,8 @@ public final class Segments {
     }
 
     /**
-     * Creates the next active segment. It is listed only after its first commit, and stays open for
-     * a retry if that commit fails.
+     * Creates the next segment to write to. It is added to the segment list only after its first
+     * commit, and stays open for a retry if that commit fails.
      */
     private void startSegment() {
         StoredEnd last = end;
@@ -422,8 +424,8 @@ public final class Segments {
 
     /**
      * Writes a point-in-time copy of each segment into a new directory. The caller must suspend the
-     * deletion of segments first. The copy then includes every segment that existed at that time,
-     * as well as later ones.
+     * deletion of segments first. The copy then includes every segment that existed when deletion
+     * was suspended, as well as later ones.
      */
     public void copyTo(Path target) throws IOException {
         Files.createDirectory(target);

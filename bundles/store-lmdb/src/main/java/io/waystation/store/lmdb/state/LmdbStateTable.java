@@ -18,9 +18,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The state table, which overlays in-memory changes on the state in LMDB. A single lock, which is
- * never held during disk I/O, makes a frame's state changes and messages visible atomically.
- * Thread-safe.
+ * The store's key-value state table, which overlays unflushed in-memory changes on the entries in
+ * LMDB. A single lock, which is never held during disk I/O, makes a frame's state changes and
+ * messages visible atomically. Thread-safe.
  */
 public final class LmdbStateTable implements StateTable {
     private final StateEnvironment environment;

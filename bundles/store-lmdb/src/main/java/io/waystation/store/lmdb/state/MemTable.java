@@ -7,8 +7,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A sorted set of state changes that are not yet in LMDB. It is guarded by the state's lock while
- * it receives changes, and is immutable afterwards.
+ * A sorted set of key-value state changes that are not yet in LMDB. It is guarded by the lock of
+ * {@link LmdbStateTable} while it receives changes, and is immutable afterwards.
  */
 public final class MemTable {
     /** The estimated memory overhead of a change, in addition to its key and value. */

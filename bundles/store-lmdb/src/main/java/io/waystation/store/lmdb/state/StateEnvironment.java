@@ -27,8 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The LMDB environment that stores the state, the next offset of each queue and the segment list.
- * Only one thread at a time may write; any thread may read.
+ * The LMDB environment that stores the key-value state, the next offset of each queue and the
+ * segment list. Only one thread at a time may write; any thread may read.
  */
 public final class StateEnvironment {
     private static final String NEW_SUFFIX = ".new";
@@ -206,9 +206,10 @@ public final class StateEnvironment {
     }
 
     /**
-     * Writes a flush atomically and durably.
+     * Writes the state changes, queue offsets and metadata of one flush, atomically and durably.
      *
-     * @param segment the last segment, which is added to the list if it is missing; may be null
+     * @param segment the last segment, which is added to the segment list if it is missing; may be
+     *     null
      * @throws LmdbException if the write fails; a retry may succeed
      */
     public void write(
@@ -312,7 +313,10 @@ public final class StateEnvironment {
         environment.retire();
     }
 
-    /** Starts a pass over the checksums of all values. */
+    /**
+     * Starts an incremental verification of this environment's pages and of the checksums of all
+     * its values.
+     */
     public StoreScrub scrub() {
         StoreScrub pages = guard.scrub();
         ValueScrub values = new ValueScrub(Integer.MAX_VALUE);

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * A size-limited pool of off-heap memory for tail blocks. Blocks of the standard size are reused; a
- * larger block, allocated for an oversized frame, is freed after use. Thread-safe.
+ * A size-limited pool of off-heap memory blocks for the in-memory cache of the log's tail. Blocks
+ * of the standard size are reused; a larger block, allocated for an oversized frame, is freed after
+ * use. Thread-safe.
  */
 final class BlockPool {
     private final long bytesMax;

@@ -140,8 +140,8 @@ public final class Tail {
     }
 
     /**
-     * Pins and returns the block whose record contains a position, or returns null if there is
-     * none. The caller must close the block.
+     * Pins and returns the block that holds the record containing a log position, or returns null
+     * if there is none. The caller must close the block.
      */
     public @Nullable TailBlock pinPosition(long position) {
         TailBlock[] all = blocks;

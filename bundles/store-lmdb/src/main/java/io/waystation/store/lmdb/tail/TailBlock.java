@@ -42,8 +42,8 @@ public final class TailBlock implements AutoCloseable {
     private volatile int count;
 
     /**
-     * Set after a truncation to prevent further writes, because readers may still be using the
-     * truncated frames.
+     * Whether this block rejects further writes. It is set after a truncation, because readers may
+     * still be using the memory of the truncated frames.
      */
     private boolean isSealed;
 

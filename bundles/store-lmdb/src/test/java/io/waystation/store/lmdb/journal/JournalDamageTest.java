@@ -37,8 +37,8 @@ final class JournalDamageTest {
     private RecordingFiles files = new RecordingFiles();
 
     /**
-     * Writes fsynced groups of three frames across several files and incarnations, and returns the
-     * disk image.
+     * Writes and fsyncs batches of three frames, across several files and journal incarnations, and
+     * returns the disk image.
      */
     private DiskImage write(boolean isStopped) {
         Journal journal = open();

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import java.util.Random;
 
 /**
- * Runs seeded random operations and reopens on a journal, and compares it with a list of frames
- * after each step.
+ * Runs seeded random operations on a journal, including closing and reopening it. After each step,
+ * compares the journal with an in-memory list of the expected frames.
  */
 final class JournalModelTest {
     private static final int RUNS = 15;

@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Simulates power failures at seeded points of seeded runs. Each resulting disk image is verified,
- * written further, and subjected to a second power failure. Also checks that the omission of each
- * safeguard is detected.
+ * Runs random journal operations and simulates power failures at random moments, both from fixed
+ * seeds. Each resulting disk image is verified, written to again, and subjected to a second power
+ * failure. Also checks that the omission of each durability safeguard is detected.
  */
 final class JournalPowerCutTest {
     private static final int RUNS = Integer.getInteger("powercut.runs", 30);
@@ -45,7 +45,10 @@ final class JournalPowerCutTest {
         assertNotNull(problem, "without " + fault + " no image failed");
     }
 
-    /** A safeguard that is omitted, to prove that the test detects its absence. */
+    /**
+     * A durability safeguard of the journal that is omitted, to prove that the test detects its
+     * absence.
+     */
     enum OmittedSafeguard {
         NONE,
         FRAME_FSYNC,

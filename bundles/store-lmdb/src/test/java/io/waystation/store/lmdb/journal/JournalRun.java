@@ -21,8 +21,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A seeded random sequence of journal operations, with the expected content after each. The run
- * often rewrites a lost or truncated frame with identical content, so that the old and the new
- * frame differ only in their incarnation.
+ * often rewrites a lost or truncated frame with identical content, so that only the journal
+ * incarnation number distinguishes the old frame from the new one.
  */
 final class JournalRun {
     static final Path DIRECTORY = Path.of("/data/journal");
@@ -316,8 +316,8 @@ final class JournalRun {
     }
 
     /**
-     * Compares the journal with the states allowed after a power failure during a step. Returns the
-     * difference, or null if either state matches.
+     * Compares the recovered journal with the expected content before and after the step that a
+     * power failure interrupted. Returns the difference, or null if either matches.
      */
     @Nullable String compare(Step cut) {
         String difference = compare(cut.after(), cut.before());

@@ -247,8 +247,8 @@ final class JournalTest {
     }
 
     /**
-     * Recycles a file during an fsync. Its frames were fsynced earlier, so the fsync covers only
-     * its trailer.
+     * Recycles a journal file while it is being fsynced. The file's frames were fsynced earlier, so
+     * this fsync covers only its trailer block.
      */
     @Test
     void toleratesRecyclingDuringFsync() {

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
 /**
- * Opens journals without the chain check, so that any intact frame with the expected index
- * continues the log.
+ * Opens journals without validating the checksum chain between frames, so that recovery accepts any
+ * intact frame with the expected index.
  */
 public final class Unchained {
     private Unchained() {}

@@ -18,8 +18,9 @@ import java.util.random.RandomGenerator;
 /**
  * Simulates the states in which a power failure can leave a disk during a recorded run. Fsynced
  * data always survives. An unsynced block may hold its old content, its new content, an
- * intermediate version, or a mix of sectors from these. Where allowed, it may also hold garbage.
- * Each unsynced creation, rename and deletion independently survives or is lost. Not thread-safe.
+ * intermediate version, or a mix of sectors from these. If the caller allows it for that block, it
+ * may also hold garbage. Each unsynced creation, rename and deletion independently survives or is
+ * lost. Not thread-safe.
  */
 public final class PowerCut {
     private static final int LMDB_METAS_END = 8192;

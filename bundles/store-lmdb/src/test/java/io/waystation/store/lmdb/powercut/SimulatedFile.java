@@ -55,7 +55,8 @@ final class SimulatedFile {
     }
 
     /**
-     * Makes all changes in the blocks of a write durable. Changes to other blocks stay unsynced.
+     * Makes the pending changes durable in the disk blocks that the given write touches. Changes to
+     * other blocks stay unsynced.
      */
     void forceBlocks(DiskOperation.Write write) {
         long end = write.at() + write.length();

@@ -58,7 +58,7 @@ record SystemCall(String name, List<byte[]> strings, List<String> words, long re
     private static byte[] bytes(String line, int from, int to) {
         byte[] bytes = new byte[(to - from) / 4];
         for (int i = 0; i < bytes.length; i++) {
-            // Each byte is \xhh.
+            // strace prints each byte as four characters, \xhh.
             int at = from + 4 * i;
             bytes[i] =
                     (byte)
