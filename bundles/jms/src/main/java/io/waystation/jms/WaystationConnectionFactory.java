@@ -71,7 +71,7 @@ public class WaystationConnectionFactory
         this(url, null, null);
     }
 
-    /** Creates a factory that connects as a client user, by access key and secret key. */
+    /** Creates a factory whose connections authenticate with a user's access key and secret key. */
     public WaystationConnectionFactory(
             @Nullable String url, @Nullable String user, @Nullable String password) {
         this.url = url;
@@ -107,7 +107,10 @@ public class WaystationConnectionFactory
         return clientID;
     }
 
-    /** Sets the client ID of new connections. Only one connection at a time can have it. */
+    /**
+     * Sets the client ID of new connections. Only one connection at a time can use a given client
+     * ID.
+     */
     public void setClientID(@Nullable String clientID) {
         this.clientID = clientID;
     }

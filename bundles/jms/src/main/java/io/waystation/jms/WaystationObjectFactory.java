@@ -34,8 +34,8 @@ public final class WaystationObjectFactory implements ObjectFactory {
             return null;
         }
         Reference reference = (Reference) object;
-        // The reference may name a Waystation class or the JMS interface that the class implements,
-        // so only the suffix is compared.
+        // The reference may name a Waystation class or the JMS interface that the class implements.
+        // Both names end with the same word, so compare only the end of the class name.
         String type = reference.getClassName();
         if (type.endsWith("ConnectionFactory")) {
             WaystationConnectionFactory factory =

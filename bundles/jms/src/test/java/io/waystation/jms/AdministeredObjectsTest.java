@@ -32,7 +32,8 @@ import javax.naming.NameNotFoundException;
 import javax.naming.Referenceable;
 import javax.naming.spi.NamingManager;
 
-@SuppressWarnings({"BanJNDI", "JdkObsolete"}) // JNDI lookups only read an in-memory context.
+@SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The JNDI lookups in this test are safe, because
+// they only read an in-memory context.
 class AdministeredObjectsTest {
     private static Context context(String file) throws Exception {
         Properties properties = new Properties();

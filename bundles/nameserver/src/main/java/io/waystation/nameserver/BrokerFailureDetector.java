@@ -120,7 +120,8 @@ final class BrokerFailureDetector {
         probeOverdue();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The probe's future never fails.
+    @SuppressWarnings("FutureReturnValueIgnored") // The future can be ignored, because a probe
+    // never completes exceptionally.
     private void probeOverdue() {
         for (MonitoredBroker broker : selectOverdue()) {
             probe(broker.route.address()).thenAccept(result -> onProbeResult(broker, result));

@@ -86,16 +86,16 @@ record GroupRoute(GroupName group, Term term, NavigableMap<NodeId, BrokerRoute> 
     }
 
     /**
-     * Returns the replica with the highest term, which supplies the attributes common to the group.
-     * The group must be live.
+     * Returns the replica with the highest term. Attributes of the whole broker group, such as its
+     * cluster name, are read from this replica. Call it only if {@link #isLive} is true.
      */
     BrokerRoute representative() {
         return replicas.values().stream().reduce(GroupRoute::newer).orElseThrow();
     }
 
     /**
-     * Returns the zone of the master or, without a master, of the {@link #representative}. The
-     * group must be live.
+     * Returns the zone of the master, or that of {@link #representative} if the group has no
+     * master. Call it only if {@link #isLive} is true.
      */
     String zone() {
         return replicas.values().stream()

@@ -56,8 +56,8 @@ final class HazelcastMember {
                     Map.entry("hazelcast.shutdownhook.enabled", "false"),
                     Map.entry("hazelcast.logging.type", "slf4j"),
                     Map.entry("hazelcast.socket.bind.any", "false"),
-                    // Otherwise outgoing connections would bind to the advertised address, which
-                    // may not be a local address.
+                    // Do not bind outgoing connections. Hazelcast would bind them to the advertised
+                    // address, which may not be a local address.
                     Map.entry("hazelcast.socket.client.bind", "false"),
                     Map.entry("hazelcast.heartbeat.interval.seconds", "1"),
                     Map.entry("hazelcast.max.no.heartbeat.seconds", "" + HEARTBEAT_TIMEOUT_S),
@@ -144,8 +144,8 @@ final class HazelcastMember {
         filter.getWhitelist()
                 .addPrefixes("com.hazelcast.")
                 .addClasses(EXCEPTION_CLASSES)
-                // An exception's empty list of suppressed exceptions uses these classes, in its
-                // serialized and its deserialized form.
+                // Every exception holds a list of suppressed exceptions. When that list is empty,
+                // it is serialized as CollSer and deserialized as EmptyList.
                 .addClasses("java.util.CollSer", "java.util.Collections$EmptyList");
         serialization.setJavaSerializationFilterConfig(filter);
         serialization.setEnableCompression(false);

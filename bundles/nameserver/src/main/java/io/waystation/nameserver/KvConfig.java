@@ -67,7 +67,10 @@ final class KvConfig implements NodeAlarmSource {
         return new ReplicaAlarm("FILE_DAMAGED", "nameserver-kv", 0, message);
     }
 
-    /** Reports a damaged file for an hour after it was loaded. */
+    /**
+     * Returns an alarm if the configuration file was damaged when it was loaded. The alarm expires
+     * one hour after loading.
+     */
     @Override
     public List<ReplicaAlarm> alarms() {
         return System.nanoTime() - loadedNs < ALARM_NS ? damage : List.of();

@@ -41,7 +41,7 @@ record KvFile(Path path) {
      * Reads the entries. A damaged file is kept as {@link #damagedCopy} and rewritten with its
      * intact lines, so that it does not stop the name server.
      *
-     * @throws WaystationException if the file is inaccessible or of a newer release
+     * @throws WaystationException if the file is inaccessible or was written by a newer release
      */
     Content read() {
         if (Files.notExists(path)) {
@@ -87,7 +87,9 @@ record KvFile(Path path) {
         return new Content(entries, isDamaged);
     }
 
-    /** Returns the three fields of a line, or none if it is invalid. */
+    /**
+     * Parses a line into namespace, key and value. Returns an empty list if the line is invalid.
+     */
     private static List<String> fields(String line) {
         try {
             return LINE.matcher(line).matches()

@@ -28,7 +28,10 @@ final class LocalRoutes {
     private final Map<GroupName, LocalGroup> groups = new HashMap<>();
     private long sequence;
 
-    /** The latest state that this node has published for one group. */
+    /**
+     * The replica registration and the topics that this node has last published for one broker
+     * group.
+     */
     private static final class LocalGroup {
         private final NavigableMap<String, TopicRoute> topics = new TreeMap<>();
         private final Map<Integer, Long> bucketSequences = new HashMap<>();
@@ -47,7 +50,10 @@ final class LocalRoutes {
         this.sequence = firstSequence;
     }
 
-    /** Records a replica, like {@link RouteRegistry#publish}. */
+    /**
+     * Records the route of a broker replica on this node, as {@link RouteRegistry#publish}
+     * specifies.
+     */
     synchronized void publish(BrokerRoute route) {
         put(route, true);
     }
@@ -146,8 +152,9 @@ final class LocalRoutes {
     }
 
     /**
-     * Returns whether the term is current. A higher term first clears the group's topics: the new
-     * master publishes all of them again, and topics that another master deleted must not reappear.
+     * Returns whether the given leadership term is the broker group's current term, after adopting
+     * it if it is higher. Adopting a term clears the group's topics. The new master publishes all
+     * of them again, and topics that another master deleted must not reappear.
      */
     private boolean acceptTerm(LocalGroup group, Term term) {
         if (term.compareTo(group.topicsTerm) > 0) {

@@ -168,7 +168,10 @@ final class NameServer implements AutoCloseable {
         }
     }
 
-    /** Sets which groups are withheld from producers because they are being deleted. */
+    /**
+     * Sets the predicate that identifies the broker groups that are being deleted. Those groups are
+     * not offered to producers.
+     */
     void withhold(Predicate<GroupName> isDraining) {
         table.withhold(isDraining);
     }

@@ -31,8 +31,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the name server on a node that has the role. Once the port is open, it registers the {@link
- * RouteRegistry} service, which brokers publish to and the launcher waits for.
+ * Runs the name server on a node that has the name server role. Once the port is open, it registers
+ * the {@link RouteRegistry} service. Brokers publish their routes to that service, and the launcher
+ * waits for it at startup.
  */
 @Component(
         service = {},

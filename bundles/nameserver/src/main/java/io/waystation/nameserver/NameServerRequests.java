@@ -108,8 +108,9 @@ final class NameServerRequests {
     }
 
     private byte[] routeBody(RemotingCommand request, String topic, String zone) {
-        // Only Waystation's own client sets the watch field. Give it routes of real topics only,
-        // because it would mistake the route of a broker group name for an existing topic.
+        // Only Waystation's own client sets the WATCH header field. Other clients may also look up
+        // a broker group name as if it were a topic. Do not allow that for Waystation's client,
+        // because it would conclude that such a topic exists.
         byte[] body =
                 request.has(RouteRequestHeader.WATCH)
                         ? routes.route(topic, zone)
@@ -239,7 +240,8 @@ final class NameServerRequests {
                 channel.respond(responder.respond(request));
             } catch (WireException e) {
                 if (e.responseCode() == ResponseCode.INVALID_PARAMETER) {
-                    // Rethrow invalid input, so that the server logs it.
+                    // Rethrow the exception for an invalid parameter, so that the remoting server
+                    // logs it.
                     throw e;
                 }
                 channel.respond(request.response(e.responseCode(), String.valueOf(e.getMessage())));

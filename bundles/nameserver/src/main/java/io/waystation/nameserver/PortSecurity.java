@@ -15,8 +15,8 @@ import io.waystation.wire.net.TlsOptions;
 import java.util.Set;
 
 /**
- * The TLS and access control of a name server. Route lookups need no authentication, because some
- * clients never sign them.
+ * The TLS and access control settings of a name server's port. Route lookups need no
+ * authentication, because some clients never sign them.
  */
 record PortSecurity(NodeTls tls, ClientAccess access) {
     static final PortSecurity NONE = new PortSecurity(NodeTls.disabled(), () -> AccessRules.NONE);

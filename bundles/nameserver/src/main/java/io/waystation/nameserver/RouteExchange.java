@@ -71,10 +71,13 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     private final BrokerFailureDetector failureDetector;
     private final ScheduledExecutorService thread;
 
-    /** The nodes from which entries have been received. Guarded by its own monitor. */
+    /** The nodes from which route entries have been received. Guarded by this set's monitor. */
     private final Set<NodeId> owners = new HashSet<>();
 
-    /** The latest received entry for each key. Confined to the exchange thread. */
+    /**
+     * The latest route entry received from other name servers, by entry key. Confined to the
+     * exchange thread.
+     */
     private final Map<String, SharedEntry> received = new HashMap<>();
 
     private long sentSequence;
@@ -91,7 +94,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
      * @param table the table from which this name server serves routes
      * @param failureDetector is notified of the received broker heartbeats and shutdowns
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // Executor shutdown cancels the periodic task.
+    @SuppressWarnings("FutureReturnValueIgnored") // The periodic task's future can be ignored,
+    // because shutting down the executor cancels the
+    // task.
     RouteExchange(RouteTable table, MemberOptions options, BrokerFailureDetector failureDetector) {
         this.table = table;
         this.node = options.node();
@@ -196,9 +201,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     /**
-     * Sets the action that disconnects clients. It runs when this name server may be partitioned,
-     * and periodically while that lasts. Clients then try another name server, which may have newer
-     * routes, and return if they reach none.
+     * Registers the action that disconnects all clients. It runs when this name server may be
+     * partitioned from the others, and periodically while that lasts. Clients then try another name
+     * server, which may have newer routes. They reconnect to this one if no other is reachable.
      */
     void onPartition(Runnable disconnectClients) {
         this.disconnectClients = disconnectClients;
@@ -253,7 +258,9 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
         }
     }
 
-    /** Sends the entries that changed since the last call to the other members. */
+    /**
+     * Sends the other name servers this node's route entries that have changed since the last call.
+     */
     private void send() {
         long sequence = localRoutes.sequence();
         if (sequence == sentSequence) {
@@ -291,8 +298,8 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     /**
-     * Returns whether the entry is a master's heartbeat whose topics have not been received,
-     * because they were sent before this member was listening.
+     * Returns whether the entry is a heartbeat from a master whose topic list this name server has
+     * not received. That happens if the topics were sent before this name server was listening.
      */
     private boolean lacksTopics(SharedEntry entry) {
         if (!(entry.content() instanceof Replica replica)

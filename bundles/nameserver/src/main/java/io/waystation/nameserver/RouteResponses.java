@@ -25,7 +25,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Builds the response bodies about routes as standard JSON. Thread-safe; does not block. */
+/**
+ * Builds the JSON response bodies for route, topic and cluster queries. Thread-safe; does not
+ * block.
+ */
 final class RouteResponses {
     private static final int READ_WRITE = QueueData.PERM_READ | QueueData.PERM_WRITE;
 
@@ -42,8 +45,9 @@ final class RouteResponses {
     }
 
     /**
-     * Returns an encoded {@code TopicRouteData}. For a local-first topic, groups in other zones are
-     * read-only while a group in the client's zone is writable.
+     * Returns a topic's route as an encoded {@code TopicRouteData}. If the topic is local-first (it
+     * prefers the client's zone) and a broker group in that zone is writable, the groups in other
+     * zones are reported as read-only.
      *
      * @param zone the client's {@linkplain ClientZones#canonical canonical} zone
      * @throws WireException ({@code TOPIC_NOT_EXIST}) if no reachable broker has the topic
@@ -285,8 +289,8 @@ final class RouteResponses {
     }
 
     /**
-     * Returns whether this node's site is isolated. If so, another site may have taken over, and
-     * these routes may be stale.
+     * Returns whether this node's site is cut off from the other sites. If so, another site may
+     * have taken over, and this name server's routes may be stale.
      */
     boolean isIsolated() {
         return table.isIsolated();

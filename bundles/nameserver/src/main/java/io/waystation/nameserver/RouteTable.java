@@ -81,9 +81,10 @@ final class RouteTable implements RouteRegistry {
     }
 
     /**
-     * Replaces a group's topics within a subset of the topic names.
+     * Replaces a subset of a broker group's topics. Topics in the subset that are missing from
+     * {@code all} are removed.
      *
-     * @param scope selects the names in the subset
+     * @param scope selects the topic names that belong to the subset
      */
     synchronized void replaceTopics(
             GroupName group, Term term, Collection<TopicRoute> all, Predicate<String> scope) {
@@ -180,7 +181,9 @@ final class RouteTable implements RouteRegistry {
         withheld = groups;
     }
 
-    /** Returns whether the group is withheld from producers. */
+    /**
+     * Returns whether the broker group is being deleted, and so must not be offered to producers.
+     */
     boolean isWithheld(GroupName group) {
         return withheld.test(group);
     }
@@ -240,7 +243,10 @@ final class RouteTable implements RouteRegistry {
         }
     }
 
-    /** Returns whether the term is not stale, and records it if it is newer. */
+    /**
+     * Returns whether the given leadership term is at least the highest one seen for the broker
+     * group. A higher term is recorded.
+     */
     private boolean acceptTerm(GroupName group, Term term) {
         GroupRoute known = group(group);
         if (isStale(known, term)) {

@@ -73,7 +73,10 @@ final class RouteWatchers {
         }
     }
 
-    /** Reports a change of every watched topic that matches the predicate. */
+    /**
+     * Notifies the clients that watch any topic that matches the predicate that its route has
+     * changed.
+     */
     void changed(Predicate<String> topics) {
         channels.keySet().stream().filter(topics).forEach(this::changed);
     }

@@ -39,8 +39,8 @@ import java.util.List;
  */
 record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
     /**
-     * The number of hash buckets into which a group's topics are split, so that one change needs
-     * only a small message.
+     * The number of hash buckets into which a broker group's topics are split. A change to one
+     * topic resends only its bucket, which keeps the message small.
      */
     static final int BUCKETS = 64;
 
@@ -65,7 +65,7 @@ record SharedEntry(Term term, long sequence, NodeId owner, Content content) {
         }
     }
 
-    /** All topics of a group that fall into a bucket. */
+    /** The routes of all topics of a broker group that hash to the same bucket. */
     record Topics(GroupName group, int bucket, List<TopicRoute> topics) implements Content {
         @Override
         public String key() {

@@ -31,7 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tests local-first routes, with group A in zone east and group B in zone west. */
+/**
+ * Tests the routes of local-first topics, which prefer brokers in the client's zone. Broker group A
+ * is in zone east and group B is in zone west.
+ */
 class LocalFirstTest {
     private static final int TIMEOUT_MS = 180_000;
     private static final int READ = 4;
@@ -127,7 +130,10 @@ class LocalFirstTest {
         assertEquals(READ, requestPermissions("").get("broker-a"));
     }
 
-    /** Requests the route from a name server in zone west, and returns the permissions by group. */
+    /**
+     * Requests the test topic's route from a name server in zone west, and returns the queue
+     * permissions by broker group.
+     */
     private static Map<String, Integer> requestPermissions(String declared, String... networks) {
         ZoneNetworks now = ZoneNetworks.of(List.of(networks));
         ClientZones zones = new ClientZones("west", () -> now);

@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Propagates the current addresses of nodes. Each node sends its own entry of {@code
- * cluster.nodes}, and the entries that its connected peers have sent about themselves. A message
- * has one {@code id@host:port} per line. Stored addresses are never sent, so an outdated address
- * cannot replace a current one. Earlier releases do not open this channel. The listener methods run
- * on the I/O thread.
+ * Propagates the current network addresses of the nodes. Each node sends its peers its own address
+ * from the {@code cluster.nodes} setting, plus the addresses that its connected peers have reported
+ * for themselves. A message has one {@code id@host:port} per line. Addresses loaded from disk are
+ * never sent, so an outdated address cannot replace a current one. Earlier releases do not open
+ * this channel. The listener methods run on the I/O thread.
  */
 final class AddressExchange implements ChannelListener {
     private static final String CHANNEL = "addresses";
 
     private final ClusterNodes nodes;
 
-    /** The entries of this node and of the connected peers. */
+    /**
+     * The {@code id@host:port} of this node and of each connected peer, as reported by that node
+     * itself.
+     */
     private final Map<NodeId, String> firstHand = new ConcurrentSkipListMap<>();
 
     private volatile @Nullable NodeChannel channel;

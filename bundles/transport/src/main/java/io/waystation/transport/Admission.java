@@ -20,8 +20,8 @@ final class Admission {
     private static final String DUPLICATE_NODE = "DUPLICATE_NODE";
 
     /**
-     * How long the duplicate alarm lasts. The refused process stops immediately, so there is no
-     * lasting condition that could clear the alarm.
+     * How long the alarm about a duplicate node id stays active. It expires on a timer because the
+     * rejected process stops immediately, so no later event could clear it.
      */
     private static final long DUPLICATE_ALARM_MS = TimeUnit.MINUTES.toMillis(10);
 
@@ -44,8 +44,8 @@ final class Admission {
     }
 
     /**
-     * Returns a future that completes with the reason if this process must stop because its node id
-     * is in use.
+     * Returns a future that completes with an error message if this process must stop because
+     * another process is using its node id.
      */
     CompletableFuture<String> duplicate() {
         return duplicate;

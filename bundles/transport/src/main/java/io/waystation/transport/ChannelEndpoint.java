@@ -46,8 +46,8 @@ final class ChannelEndpoint implements NodeChannel {
     }
 
     /**
-     * Assigns a new id, so that messages sent before a suspension are not delivered. Must be called
-     * on the I/O thread.
+     * Assigns a new id to this endpoint when its channel resumes after a suspension. Messages that
+     * were sent to the old id are then not delivered. Must be called on the I/O thread.
      */
     void renumber(int next) {
         number = next;

@@ -19,7 +19,10 @@ final class ChannelRegistry {
     private final Map<String, ChannelEndpoint> endpoints = new HashMap<>();
     private final Map<NodeId, Link> links = new HashMap<>();
 
-    /** The endpoints that are open but hidden from the peers. */
+    /**
+     * The suspended endpoints, by channel name. They are open on this node, but peers see them as
+     * closed.
+     */
     private final Map<String, ChannelEndpoint> suspended = new HashMap<>();
 
     private Predicate<String> isSuspended = _ -> false;
@@ -48,7 +51,10 @@ final class ChannelRegistry {
         }
     }
 
-    /** Suspends the endpoints whose names match, and resumes the others under new ids. */
+    /**
+     * Suspends the endpoints whose channel names match the predicate. Any other suspended endpoint
+     * is resumed with a new endpoint id.
+     */
     void suspend(Predicate<String> names, IntSupplier numbers) {
         isSuspended = names;
         for (ChannelEndpoint end : endpoints()) {

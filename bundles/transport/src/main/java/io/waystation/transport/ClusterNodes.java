@@ -79,20 +79,24 @@ final class ClusterNodes {
             try {
                 Files.readAllLines(file).forEach(nodes::add);
             } catch (IOException | WaystationException e) {
-                // The lost entries can be recovered from the membership record and from the peers.
+                // Continue without the unreadable addresses. They can be recovered from the peers,
+                // and from the membership record that is stored outside the data directory.
                 LOG.warn("Ignoring the rest of {}, which is damaged: {}", file, e.getMessage());
             }
         }
         return nodes;
     }
 
-    /** Adds an entry, and returns whether its node is new. */
+    /**
+     * Parses and adds an {@code id@host:port} entry. Returns false if the node is already known or
+     * has been removed.
+     */
     private boolean add(String entry) {
         NodeId node = nodeOf(entry);
         return !removed.contains(node) && addresses.putIfAbsent(node, addressOf(entry)) == null;
     }
 
-    /** Validates an entry {@code id@host:port}, and returns its id. */
+    /** Validates an {@code id@host:port} entry, and returns its node id. */
     static NodeId nodeOf(String entry) {
         int at = entry.indexOf('@');
         int colon = entry.lastIndexOf(':');
@@ -112,8 +116,8 @@ final class ClusterNodes {
     }
 
     /**
-     * Adds the unknown nodes among the entries of the membership record, which is the peer list
-     * stored outside the data directory.
+     * Adds the nodes from the membership record that are not known yet. The membership record is a
+     * copy of the peer list that is stored outside the data directory.
      */
     synchronized void addRecorded(Collection<String> entries) {
         entries.forEach(this::add);
@@ -139,8 +143,8 @@ final class ClusterNodes {
     }
 
     /**
-     * Returns whether an advertised address can replace the known one. A node may list itself under
-     * a local address that is meaningless on other machines.
+     * Returns whether a peer's advertised address may replace its known address. A peer may
+     * advertise a host-local address, such as loopback, which is meaningless on other machines.
      */
     private static boolean isUsable(InetSocketAddress next, InetSocketAddress known) {
         return next.getPort() != 0
@@ -176,7 +180,10 @@ final class ClusterNodes {
         return added;
     }
 
-    /** Removes a peer and ignores later announcements of it. Returns whether it was listed. */
+    /**
+     * Removes a peer, and ignores it if other nodes announce it later. Returns whether the peer was
+     * known.
+     */
     synchronized boolean forget(NodeId node) {
         return !node.equals(self) && removed.add(node) && addresses.remove(node) != null;
     }
@@ -222,8 +229,8 @@ final class ClusterNodes {
 
     /**
      * Returns whether this node initiates the connection to a peer. The node with the smaller id
-     * dials, so that each pair has one connection. The other node dials only after a delay, in case
-     * its peer does not know it yet.
+     * initiates, so that each pair has one connection. The node with the larger id tries to connect
+     * only after a delay, in case the other node does not have its address yet.
      */
     boolean isInitiatorFor(NodeId peer) {
         return self.compareTo(peer) < 0;

@@ -18,7 +18,10 @@ import javax.crypto.spec.SecretKeySpec;
 final class Credentials {
     static final int MAGIC = 0x57535431;
 
-    /** Replaces {@link #MAGIC} in the hello of a node that requires TLS. */
+    /**
+     * The magic number that a node sends in its hello message instead of {@link #MAGIC} if it
+     * requires TLS.
+     */
     static final int MAGIC_TLS = 0x57535453;
 
     static final int CHALLENGE_BYTES = 32;
@@ -79,16 +82,20 @@ final class Credentials {
     }
 
     /**
-     * Returns the proof that the given side must send.
+     * Computes the authentication proof (an HMAC keyed with the cluster secret) that the given side
+     * of the connection must send.
      *
-     * @param hello that side's hello
-     * @param peerHello the other side's hello
+     * @param hello the hello message of that side
+     * @param peerHello the hello message of the other side
      */
     byte[] proof(Side side, byte[] hello, byte[] peerHello) {
         return proof(side, hello, peerHello, new byte[0]);
     }
 
-    /** Returns a proof that is valid only in the TLS session with this channel binding. */
+    /**
+     * Computes an authentication proof that is valid only in the TLS session that has the given
+     * channel binding.
+     */
     byte[] proof(Side side, byte[] hello, byte[] peerHello, byte[] binding) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);

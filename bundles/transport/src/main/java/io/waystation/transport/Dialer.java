@@ -25,7 +25,10 @@ final class Dialer {
     private static final int BACKOFF_MIN_MS = 20;
     private static final int BACKOFF_MAX_MS = 1_000;
 
-    /** The lifetime after which a connection counts as stable, which resets the backoff. */
+    /**
+     * How long a connection must stay open to count as stable. A stable connection resets the
+     * reconnect backoff.
+     */
     private static final long STABLE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LOG_FAILURES_AFTER_NS = TimeUnit.SECONDS.toNanos(5);

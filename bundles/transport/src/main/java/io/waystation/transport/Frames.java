@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
  */
 final class Frames {
     /**
-     * The maximum message size. It fits the largest record, with room for headers and for smaller
-     * records in the same message.
+     * The maximum size of a message between nodes. It fits the largest log record, with room for
+     * headers and for smaller records in the same message.
      */
     static final int MESSAGE_BYTES_MAX = 17 << 20;
 

@@ -7,13 +7,15 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The handshake message in which an authenticated node describes its process and cluster. It is
- * sent only between releases that support feature level 3, regardless of the active level.
+ * sent only if both nodes' releases support feature level 3, regardless of the cluster's active
+ * level.
  *
  * <p>Format, big-endian: length of the rest (2 bytes), incarnation (8), uptime (8), port (2), probe
  * flag (1), length of the cluster id (1), cluster id. Readers ignore further bytes.
  *
- * @param incarnation a random number that differs for each start of a node
- * @param uptimeMs the time since that start
+ * @param incarnation a random number that identifies the sender's process, and changes on each
+ *     restart
+ * @param uptimeMs the time since the sender's process started
  * @param port the sender's listening port
  * @param isProbe whether the connection only checks that the sender would be admitted
  * @param clusterId the sender's confirmed cluster id, or empty if it has none

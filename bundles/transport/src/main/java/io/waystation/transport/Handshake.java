@@ -40,8 +40,8 @@ final class Handshake extends ByteToMessageDecoder {
     static final byte AGREED = 1;
 
     /**
-     * The response that rejects a duplicate node. It is followed by the {@link PeerProcess} that is
-     * already connected under the receiver's node id.
+     * The response code that rejects a connection because the receiver's node id is already in use.
+     * It is followed by a {@link PeerProcess} that describes the process that is using the id.
      */
     static final byte DUPLICATE = 2;
 
@@ -56,7 +56,7 @@ final class Handshake extends ByteToMessageDecoder {
         /** Returns the existing connection to a node, if there is one. */
         @Nullable Link link(NodeId peer);
 
-        /** Returns this node's greeting for this connection. */
+        /** Returns the {@link Greeting} that this node sends on this connection. */
         Greeting greeting();
 
         /**
@@ -70,7 +70,10 @@ final class Handshake extends ByteToMessageDecoder {
                 boolean requiredTls,
                 @Nullable PeerProcess process);
 
-        /** Called when a peer has responded to this node's probe without rejecting it. */
+        /**
+         * Called when a peer has accepted this node's probe. A probe is a connection that only
+         * checks whether the peer would admit this node.
+         */
         void probed();
 
         /**
@@ -285,8 +288,8 @@ final class Handshake extends ByteToMessageDecoder {
             context.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), context.voidPromise());
             expected = Expected.GREETING;
         } else if (isProbe) {
-            // End the probe here, because an earlier release would mistake it for a regular
-            // connection.
+            // Close the probe connection now. The peer runs an earlier release that does not
+            // support probes, and would treat it as a regular connection.
             endProbe(context);
         } else {
             expected = Expected.AGREEMENT;
@@ -312,7 +315,10 @@ final class Handshake extends ByteToMessageDecoder {
         admit(context, node);
     }
 
-    /** Returns whether a 2-byte length field and that many bytes have arrived at the index. */
+    /**
+     * Returns whether the buffer contains a complete length-prefixed block at the index: a 2-byte
+     * length followed by that many bytes.
+     */
     private static boolean hasBlock(ByteBuf in, int index) {
         int available = in.writerIndex() - index - Short.BYTES;
         return available >= 0 && available >= in.getUnsignedShort(index);
@@ -436,7 +442,8 @@ final class Handshake extends ByteToMessageDecoder {
         }
         end();
         callbacks.agreed(context.channel(), node, peerLevel, requiresTls, process);
-        // Removing this decoder forwards the bytes that followed the agreement.
+        // The handshake is complete. Removing this decoder passes any bytes that it has already
+        // buffered to the next handler in the pipeline.
         context.pipeline().remove(this);
     }
 

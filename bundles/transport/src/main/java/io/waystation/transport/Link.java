@@ -65,7 +65,10 @@ final class Link extends ChannelInboundHandlerAdapter {
     /** The ids of the peer's open endpoints, by channel name. */
     private final Map<String, Integer> remoteEndpoints = new HashMap<>();
 
-    /** The routes by the id of the local endpoint. */
+    /**
+     * The routes that connect local channel endpoints to the peer's endpoints, by local endpoint
+     * id.
+     */
     private final Map<Integer, Route> routes = new HashMap<>();
 
     /**
@@ -104,7 +107,10 @@ final class Link extends ChannelInboundHandlerAdapter {
         return peer;
     }
 
-    /** Returns the process at the other end; null if it runs an earlier release. */
+    /**
+     * Returns the identity of the peer's process, or null if the peer runs an earlier release that
+     * does not report it.
+     */
     @Nullable PeerProcess process() {
         return process;
     }
@@ -149,7 +155,7 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     /**
      * Sends a heartbeat and checks for an idle timeout. It counts heartbeat intervals instead of
-     * elapsed time, so that a pause of this node is not blamed on the peer.
+     * elapsed time, so that a pause of this process does not cause a healthy peer to time out.
      */
     private void heartbeat() {
         idleIntervals = isIdle ? idleIntervals + 1 : 0;
@@ -171,7 +177,10 @@ final class Link extends ChannelInboundHandlerAdapter {
         connect(end);
     }
 
-    /** Announces a closed local endpoint to the peer. Its listener receives no further events. */
+    /**
+     * Notifies the peer that a local endpoint has closed. The endpoint's listener receives no
+     * further events.
+     */
     void closed(ChannelEndpoint end) {
         Route route = routes.remove(end.number());
         if (route != null) {

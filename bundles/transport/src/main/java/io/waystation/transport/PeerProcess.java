@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One running process of a peer.
+ * Identifies one running process of a peer node.
  *
- * @param incarnation the incarnation from its {@link Greeting}
- * @param startedNs its start time on this node's monotonic clock
- * @param address the host from which it connects, and its listening port
+ * @param incarnation the random process id from the peer's {@link Greeting}
+ * @param startedNs the start time of the process, on this node's monotonic clock
+ * @param address the host from which the peer connects, and its listening port
  */
 record PeerProcess(long incarnation, long startedNs, String address) {
 

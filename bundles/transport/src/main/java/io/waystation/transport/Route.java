@@ -84,8 +84,8 @@ final class Route {
     }
 
     /**
-     * Returns the next frame, or null if the queue is empty. In that case the next send schedules
-     * the route again.
+     * Removes and returns the next outbound frame, or null if the queue is empty. After a null
+     * result, the next {@link #send} schedules this route for writing again.
      */
     synchronized @Nullable ByteBuf poll() {
         ByteBuf frame = queue.poll();

@@ -56,13 +56,22 @@ public final class TcpTransport
 
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 
-    /** How long a node waits for the initiating peer before it dials that peer itself. */
+    /**
+     * How long a node waits for a peer that is expected to initiate the connection. After this
+     * delay, the node connects to the peer itself.
+     */
     private static final int FALLBACK_DIAL_DELAY_MS = 2_000;
 
-    /** The longest that a starting node waits for its peers to admit it. */
+    /**
+     * The maximum time that a starting node waits for its peers to confirm that its node id is not
+     * in use.
+     */
     private static final long PROBE_TIMEOUT_MS = 5_000;
 
-    /** How long a starting node waits for the remaining peers after the first has admitted it. */
+    /**
+     * How long a starting node waits for responses from the remaining peers, after the first peer
+     * has confirmed that its node id is not in use.
+     */
     private static final long PROBE_GRACE_MS = 250;
 
     private static final int NAME_CHARS_MAX = 120;
@@ -153,7 +162,10 @@ public final class TcpTransport
         return start(nodes, address, secret, idleTimeoutMs, new PeerLevels(() -> FeatureLevel.V1));
     }
 
-    /** Starts a transport that refuses peers below the level that {@code peerLevels} requires. */
+    /**
+     * Starts a transport that rejects peers whose feature level is below the one that {@code
+     * peerLevels} requires.
+     */
     static TcpTransport start(
             ClusterNodes nodes,
             InetSocketAddress address,
@@ -244,8 +256,8 @@ public final class TcpTransport
     }
 
     /**
-     * Probes one peer, and returns a future that completes when the probe ends, successfully or
-     * not.
+     * Opens a probe connection, which checks whether a peer would admit this node. The returned
+     * future completes when the probe has finished, successfully or not.
      */
     private CompletableFuture<Void> probe(NodeId peer, CompletableFuture<Void> admitted) {
         CompletableFuture<Void> ended = new CompletableFuture<>();

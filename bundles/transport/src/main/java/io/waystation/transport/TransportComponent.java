@@ -162,8 +162,9 @@ public final class TransportComponent
     }
 
     /**
-     * Returns the path of the membership record, which is in {@code etc}, or beside it if that
-     * directory is read-only.
+     * Returns the path of the membership record, the file that stores the cluster id and peers
+     * outside the data directory. It is in the {@code etc} directory, or in that directory's parent
+     * if {@code etc} is not writable.
      */
     private static Path membershipFile(Path data) {
         Path etc = data.resolveSibling("etc");

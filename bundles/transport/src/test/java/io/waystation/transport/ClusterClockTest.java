@@ -60,8 +60,9 @@ final class ClusterClockTest {
     }
 
     /**
-     * Checks that a wrong clock is corrected before an election could complete. An election needs
-     * at least one round trip on a channel that opens after the clock channel.
+     * Checks that a node corrects its skewed clock before a leader election could complete. The
+     * correction takes one round trip. An election needs at least one too, on a channel that opens
+     * after the clock channel.
      */
     @Test
     void fastClockIsCorrectedAfterFirstRoundTrip() {

@@ -166,8 +166,8 @@ final class FeatureNegotiationTest {
     void nodeOfAnotherClusterBlocksFinalization() throws IOException {
         start("n1", "n1");
         stopAll();
-        // Remove the id confirmation, as in a file written at feature level 2. Nodes with different
-        // unconfirmed ids stay connected.
+        // Remove the confirmation of the cluster id from the state file, to simulate a file written
+        // at feature level 2. Nodes stay connected if their cluster ids differ but are unconfirmed.
         Path file = homes.resolve("n1/cluster.properties");
         Files.writeString(file, Files.readString(file).replaceAll("confirmedId=.*\n", ""));
         start("n2", "n2");

@@ -87,7 +87,10 @@ final class Homes implements AutoCloseable {
         return node;
     }
 
-    /** Starts n1 by itself and joins n2 and n3 to it, as {@code setup} and {@code join} do. */
+    /**
+     * Starts n1 as a single-node cluster, then joins n2 and n3 to it, as the {@code setup} and
+     * {@code join} commands do.
+     */
     void grow() {
         start("n1");
         start("n2", "n1");
@@ -160,7 +163,7 @@ final class Homes implements AutoCloseable {
         return stopReasons.getOrDefault(home, "");
     }
 
-    /** Returns the messages of a node's alarms of one kind, in one text. */
+    /** Returns the messages of a node's alarms of the given kind, joined into one string. */
     String alarm(String home, String kind) {
         return String.join(
                 "\n",

@@ -72,7 +72,7 @@ class HostilePeerTest {
         lines.removeIf(line -> line.contains("is unreachable"));
         // Ignore handshake timeouts, which occur if this thread pauses before it sends.
         lines.removeIf(line -> line.contains("says nothing"));
-        // The same refusal is logged again after a minute.
+        // The log is rate-limited, so allow one more line for each minute that the test has run.
         long linesMax = 1 + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - startNs);
         assertTrue(!lines.isEmpty() && lines.size() <= linesMax, lines::toString);
         assertTrue(lines.getFirst().contains("uses an unknown protocol"), lines::toString);

@@ -249,7 +249,10 @@ final class MembershipTest {
                 });
     }
 
-    /** Writes a state file without an id confirmation, as the release with feature level 2 did. */
+    /**
+     * Writes a state file in the format of the release with feature level 2, which has no
+     * confirmation of the cluster id.
+     */
     private void writeOldState(String node, int level, String id) throws IOException {
         Files.createDirectories(homes.data(node).resolve("groups"));
         Files.writeString(

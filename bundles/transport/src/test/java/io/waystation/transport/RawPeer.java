@@ -46,7 +46,10 @@ final class RawPeer implements AutoCloseable {
         return ByteBuffer.allocate(head.length + id.length).put(head).put(id).array();
     }
 
-    /** Sends a hello and a proof, and returns both so that a test can replay them. */
+    /**
+     * Sends the first two handshake messages, the hello and the authentication proof. Returns both
+     * so that a test can replay them.
+     */
     byte[][] prove(NodeId self, String secret) throws IOException {
         Credentials credentials = new Credentials(self, secret);
         byte[] hello = credentials.hello();
@@ -64,8 +67,8 @@ final class RawPeer implements AutoCloseable {
     }
 
     /**
-     * Performs the handshake up to, but excluding, the agreement. All raw peers with the same node
-     * id appear as the same process.
+     * Performs the handshake except for its last step, the agreement message that accepts the
+     * connection. All raw peers with the same node id appear as the same process.
      */
     void greet(NodeId self) throws IOException {
         prove(self, Cluster.SECRET);

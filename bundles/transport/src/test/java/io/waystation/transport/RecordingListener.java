@@ -52,8 +52,8 @@ final class RecordingListener implements ChannelListener {
     }
 
     /**
-     * Waits until the recorded events satisfy a condition. It polls, because a wake-up for each of
-     * thousands of events would slow their delivery.
+     * Waits until the recorded events satisfy a condition. It polls, because notifying the waiting
+     * thread for each of thousands of events would slow their delivery.
      */
     List<String> await(Predicate<List<String>> condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 final class BinaryHeader {
 
     /**
-     * The upper 16 bits that a binary header drops from codes above 32767. They are the same for
-     * all such codes.
+     * The upper 16 bits of all request codes above 32767. A binary header carries only the lower 16
+     * bits of a code, so the decoder restores these.
      */
     private static final int LOST_BITS = 3 << 16;
 

@@ -27,7 +27,10 @@ final class Decimal {
         return length;
     }
 
-    /** Writes a value into exactly {@code length} bytes, see {@link #length}. */
+    /**
+     * Writes a value as decimal digits into exactly {@code length} bytes. {@link #length} computes
+     * the required number of bytes.
+     */
     static void put(long value, byte[] out, int start, int length) {
         int at = start + length;
         long rest = value;

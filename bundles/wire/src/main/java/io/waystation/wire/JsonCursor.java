@@ -19,12 +19,12 @@ final class JsonCursor {
         in = text;
     }
 
-    /** Returns the start index of the last string or value. */
+    /** Returns the index at which the most recently read string or value starts. */
     int start() {
         return start;
     }
 
-    /** Returns the length in bytes of the last string or value. */
+    /** Returns the length in bytes of the most recently read string or value. */
     int length() {
         return length;
     }
@@ -158,7 +158,8 @@ final class JsonCursor {
     }
 
     /**
-     * Decodes the escape at the cursor into index {@code out}, and returns the next write index.
+     * Decodes the escape sequence at the cursor, and writes the result into the same array at index
+     * {@code out}. Returns the next write index.
      */
     private int escape(int out) {
         if (at + 1 >= in.length) {

@@ -341,7 +341,10 @@ public final class RemotingCommand {
         return flag;
     }
 
-    /** Returns the flags to encode. A response carries only the response flag. */
+    /**
+     * Returns the header flags to encode. For a response, only the bit that marks it as a response
+     * is set.
+     */
     int wireFlag() {
         return isResponse() ? FLAG_RESPONSE : flag;
     }

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public final class RequestCode {
 
-    // Messages, offsets and group membership: sent by every client.
+    // Requests for messages, offsets and group membership, which every client sends.
     public static final int SEND_MESSAGE = 10;
     public static final int PULL_MESSAGE = 11;
     public static final int QUERY_MESSAGE = 12;
@@ -49,7 +49,8 @@ public final class RequestCode {
     public static final int GET_TIMER_CHECK_POINT = 60;
     public static final int GET_TIMER_METRICS = 61;
 
-    // Names and routes, between clients, brokers and name servers.
+    // Requests that clients and brokers send to name servers, such as route lookups and key-value
+    // configuration.
     public static final int PUT_KV_CONFIG = 100;
     public static final int GET_KV_CONFIG = 101;
     public static final int DELETE_KV_CONFIG = 102;
@@ -125,14 +126,14 @@ public final class RequestCode {
     public static final int EXPORT_ROCKSDB_CONFIG_TO_JSON = 355;
     public static final int LITE_PULL_MESSAGE = 361;
 
-    // Recall, assignment of queues, POP mode, static topics.
+    // Requests for message recall, queue assignment, POP consumption mode and static topics.
     public static final int RECALL_MESSAGE = 370;
     public static final int QUERY_ASSIGNMENT = 400;
     public static final int SET_MESSAGE_REQUEST_MODE = 401;
     public static final int GET_ALL_MESSAGE_REQUEST_MODE = 402;
     public static final int UPDATE_AND_CREATE_STATIC_TOPIC = 513;
 
-    // Broker groups and controllers.
+    // Requests that manage broker groups and controllers.
     public static final int GET_BROKER_MEMBER_GROUP = 901;
     public static final int ADD_BROKER = 902;
     public static final int REMOVE_BROKER = 903;
@@ -155,7 +156,8 @@ public final class RequestCode {
     public static final int CONTROLLER_GET_NEXT_BROKER_ID = 1012;
     public static final int CONTROLLER_APPLY_BROKER_ID = 1013;
 
-    // Cold data, users and access lists, timer engine.
+    // Requests that manage cold-data flow control, users, access control lists and the timer
+    // engine.
     public static final int UPDATE_COLD_DATA_FLOW_CTR_CONFIG = 2001;
     public static final int REMOVE_COLD_DATA_FLOW_CTR_CONFIG = 2002;
     public static final int GET_COLD_DATA_FLOW_CTR_INFO = 2003;

@@ -12,7 +12,7 @@ public final class ResponseCode {
     public static final int REQUEST_CODE_NOT_SUPPORTED = 3;
     public static final int TRANSACTION_FAILED = 4;
 
-    // Sends, pulls, subscriptions.
+    // Response codes for sends, pulls and subscriptions.
     public static final int FLUSH_DISK_TIMEOUT = 10;
     public static final int SLAVE_NOT_AVAILABLE = 11;
     public static final int FLUSH_SLAVE_TIMEOUT = 12;
@@ -34,7 +34,7 @@ public final class ResponseCode {
     public static final int FILTER_DATA_NOT_LATEST = 28;
     public static final int INVALID_PARAMETER = 29;
 
-    // Transactions, clients, POP.
+    // Response codes for transactions, client management and POP consumption.
     public static final int TRANSACTION_SHOULD_COMMIT = 200;
     public static final int TRANSACTION_SHOULD_ROLLBACK = 201;
     public static final int TRANSACTION_STATE_UNKNOW = 202;
@@ -56,7 +56,7 @@ public final class ResponseCode {
     // Signals a graceful restart. Only clients newer than 5.3.1 support it.
     public static final int GO_AWAY = 1500;
 
-    // Controllers and lite topics.
+    // Response codes for RocketMQ's controllers and lite topics.
     public static final int CONTROLLER_FENCED_MASTER_EPOCH = 2000;
     public static final int CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH = 2001;
     public static final int CONTROLLER_INVALID_MASTER = 2002;
@@ -77,7 +77,7 @@ public final class ResponseCode {
     public static final int LMQ_QUOTA_EXCEEDED = 2017;
     public static final int LITE_SUBSCRIPTION_QUOTA_EXCEEDED = 2018;
 
-    // Users and policies.
+    // Response codes for user and access policy administration.
     public static final int USER_NOT_EXIST = 3001;
     public static final int POLICY_NOT_EXIST = 3002;
 

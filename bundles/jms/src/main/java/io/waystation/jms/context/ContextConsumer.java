@@ -11,7 +11,10 @@ import javax.jms.JMSConsumer;
 import javax.jms.Message;
 import javax.jms.MessageListener;
 
-/** Implements the JMS 2.0 {@link JMSConsumer} by delegating to a classic consumer. */
+/**
+ * Implements the JMS 2.0 {@link JMSConsumer} by delegating to a {@code MessageConsumer} of the
+ * classic API.
+ */
 final class ContextConsumer implements JMSConsumer {
 
     private final WaystationConsumer consumer;

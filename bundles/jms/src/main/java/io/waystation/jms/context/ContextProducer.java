@@ -30,8 +30,9 @@ import javax.jms.MessageProducer;
 import javax.jms.ObjectMessage;
 
 /**
- * A producer of the simplified API, which holds send options, headers and properties. All producers
- * of a context share one classic producer.
+ * A producer of the JMS 2.0 simplified API. It holds the send options, headers and properties to
+ * apply to each message. All producers of a context send through one shared {@code
+ * MessageProducer}.
  */
 final class ContextProducer implements JMSProducer {
 

@@ -16,7 +16,10 @@ import javax.jms.Topic;
 /** Converts between JMS destinations and protocol addresses. Stateless. */
 public final class Destinations {
 
-    /** Marks the name of a temporary destination, so that applications can pass it on as text. */
+    /**
+     * The name prefix that identifies a temporary destination, so that applications can pass such a
+     * destination on as a plain string.
+     */
     public static final String TEMPORARY_PREFIX = "waystation-temp:";
 
     private Destinations() {}

@@ -22,7 +22,10 @@ public final class BrokerErrors {
 
     private BrokerErrors() {}
 
-    /** Returns the exception for a response code, with an error code that applications can test. */
+    /**
+     * Converts a protocol error to the JMS exception for its response code. The exception has an
+     * error code that applications can check.
+     */
     public static JMSException toException(WireException cause) {
         return linked(create(JmsError.of(cause.responseCode()), cause.getMessage()), cause);
     }

@@ -9,19 +9,19 @@ public final class JmsExceptions {
 
     private JmsExceptions() {}
 
-    /** A call of the classic API that returns a value. */
+    /** A call to the classic (JMS 1.1) API that returns a value. */
     @FunctionalInterface
     public interface Call<T> {
         T call() throws JMSException;
     }
 
-    /** A call of the classic API that may return null. */
+    /** A call to the classic (JMS 1.1) API that may return null. */
     @FunctionalInterface
     public interface NullableCall<T> {
         @Nullable T call() throws JMSException;
     }
 
-    /** A call of the classic API that returns nothing. */
+    /** A call to the classic (JMS 1.1) API that returns nothing. */
     @FunctionalInterface
     public interface Action {
         void run() throws JMSException;
@@ -45,7 +45,7 @@ public final class JmsExceptions {
         return linked(new JMSException("The thread was interrupted"), cause);
     }
 
-    /** Makes the call and throws the unchecked equivalent of its exception. */
+    /** Runs the call, and rethrows any {@code JMSException} as its unchecked equivalent. */
     public static <T> T unchecked(Call<T> call) {
         try {
             return call.call();
@@ -54,7 +54,10 @@ public final class JmsExceptions {
         }
     }
 
-    /** Makes a call that may return null, and throws the unchecked equivalent of its exception. */
+    /**
+     * Runs a call that may return null, and rethrows any {@code JMSException} as its unchecked
+     * equivalent.
+     */
     public static <T> @Nullable T uncheckedNullable(NullableCall<T> call) {
         try {
             return call.call();
@@ -63,7 +66,7 @@ public final class JmsExceptions {
         }
     }
 
-    /** Runs the action and throws the unchecked equivalent of its exception. */
+    /** Runs the action, and rethrows any {@code JMSException} as its unchecked equivalent. */
     public static void runUnchecked(Action action) {
         try {
             action.run();

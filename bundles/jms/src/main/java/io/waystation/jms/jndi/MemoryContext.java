@@ -31,7 +31,8 @@ import javax.naming.OperationNotSupportedException;
  * A JNDI context over a map of full names; a subcontext is a name prefix. Bindings last as long as
  * the initial context. Thread-safe.
  */
-@SuppressWarnings({"JdkObsolete", "BanJNDI"}) // JNDI lookups only read an in-memory map.
+@SuppressWarnings({"JdkObsolete", "BanJNDI"}) // The JNDI lookups in this class are safe, because
+// they only read an in-memory map.
 public final class MemoryContext implements Context {
 
     private final Hashtable<Object, Object> environment;

@@ -45,7 +45,7 @@ public final class BrokerLink {
      * neither block nor submit requests.
      */
     public interface Listener {
-        /** Passes one item of a {@code DELIVER} request. */
+        /** Called for each message that the broker pushes in a {@code DELIVER} request. */
         void onDelivery(JmsFields item);
 
         /**
@@ -58,7 +58,9 @@ public final class BrokerLink {
         void onConnected(boolean hasExpired);
 
         /**
-         * Called when the link has closed or failed permanently, or when messages were discarded.
+         * Called when the link has closed or failed permanently. Also called after a reconnect if
+         * the broker had expired the connection and discarded the messages of its temporary
+         * destinations and non-durable subscriptions.
          */
         void onProblem(JMSException problem);
     }
@@ -88,7 +90,10 @@ public final class BrokerLink {
         return id;
     }
 
-    /** Returns a number that is unique within this connection. */
+    /**
+     * Returns a new number that is unique within this connection, for use as an ID such as a
+     * transaction number.
+     */
     public long nextNumber() {
         return numbers.incrementAndGet();
     }
@@ -114,7 +119,10 @@ public final class BrokerLink {
         return failure != null;
     }
 
-    /** Throws an exception with the cause if the link is closed or has failed permanently. */
+    /**
+     * Checks that the link is usable. If it is closed or has failed permanently, throws an
+     * exception that states the cause.
+     */
     public void checkUsable() throws JMSException {
         WireException reason = failure;
         if (reason != null) {
@@ -122,7 +130,9 @@ public final class BrokerLink {
         }
     }
 
-    /** Sends a request and waits for its response. The caller must not hold the mutex. */
+    /**
+     * Sends a request and waits for its response. The caller must not hold the connection's mutex.
+     */
     public JmsFields call(JmsOperation operation, JmsFields fields) throws JMSException {
         return submit(operation, fields).await();
     }
@@ -153,7 +163,11 @@ public final class BrokerLink {
         }
     }
 
-    /** Creates a resource, and creates it again whenever the broker has expired the connection. */
+    /**
+     * Creates a broker-side resource, such as a consumer or a temporary destination. The resource
+     * is also recorded, so that it is recreated on a reconnect if the broker has expired the
+     * connection.
+     */
     public void createResource(Object key, JmsOperation operation, JmsFields fields)
             throws JMSException {
         Request creation;
@@ -324,8 +338,8 @@ public final class BrokerLink {
     }
 
     /**
-     * Sends queued requests for the given duration, whenever the send window has room. Returns
-     * false as soon as the socket is lost.
+     * Sends queued requests for the given duration, as far as the limit on in-flight requests
+     * allows. Returns false as soon as the socket is lost.
      */
     boolean transmitFor(long durationMs) throws InterruptedException {
         try (Mutex.Hold hold = mutex.hold()) {

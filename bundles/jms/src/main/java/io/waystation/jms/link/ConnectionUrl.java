@@ -29,8 +29,9 @@ import javax.jms.JMSException;
 import javax.jms.JMSSecurityException;
 
 /**
- * A parsed {@code waystation://host:port,host:port?option=value&option=value}. Error messages never
- * quote a password. Immutable.
+ * A parsed connection URL of the form {@code
+ * waystation://host:port,host:port?option=value&option=value}. Error messages never quote a
+ * password. Immutable.
  */
 public final class ConnectionUrl {
 
@@ -211,7 +212,10 @@ public final class ConnectionUrl {
         return allowedClasses;
     }
 
-    /** Reads the trust store, so that each new connection sees its current content. */
+    /**
+     * Returns the TLS options. The trust store is read on every call, so that each new connection
+     * sees its current content.
+     */
     TlsOptions tls() throws JMSSecurityException {
         if (!usesTls) {
             return TlsOptions.disabled();

@@ -48,7 +48,10 @@ final class Connector implements AutoCloseable {
      */
     static final int RESPONSE_TIMEOUT_MS = 10_000;
 
-    /** The interval of route checks while the master does not respond. */
+    /**
+     * The interval at which the client asks a name server whether an unresponsive master has been
+     * replaced.
+     */
     static final int ROUTE_CHECK_MS = 250;
 
     private static final int LOOKUP_TIMEOUT_MS = 1_000;
@@ -62,7 +65,11 @@ final class Connector implements AutoCloseable {
     /** The time at which each name server last failed to respond. */
     private final Map<String, Long> failedNs = new HashMap<>();
 
-    /** Creates a connector that stops waiting for a broker once {@code isOverdue} is true. */
+    /**
+     * Creates a connector.
+     *
+     * @param isOverdue returns true when the connector must stop waiting for a broker
+     */
     Connector(
             ConnectionUrl url,
             Optional<Credentials> credentials,
@@ -72,8 +79,8 @@ final class Connector implements AutoCloseable {
         this.isOverdue = isOverdue;
         nameServers = new ArrayList<>(url.nameServers());
         Collections.shuffle(nameServers);
-        // The high-water mark exceeds the send window, so that a backlog of writes never suspends
-        // reading.
+        // Set the write buffer's high-water mark above the limit on in-flight request bytes, so
+        // that a backlog of writes never suspends reading from the socket.
         RemotingOptions options =
                 new RemotingOptions()
                         .writeHighBytes(4 * RequestQueue.IN_FLIGHT_BYTES_MAX)
@@ -83,8 +90,8 @@ final class Connector implements AutoCloseable {
     }
 
     /**
-     * Returns the master's address. Each call queries a different name server, since one may be
-     * stale.
+     * Looks up the master's address. Each call queries a different name server, because any one of
+     * them may have stale routes.
      */
     String findMaster() {
         String nameServer = nextNameServer();
@@ -127,7 +134,10 @@ final class Connector implements AutoCloseable {
         }
     }
 
-    /** Resolves the host here, so that slow DNS does not stall the shared I/O threads. */
+    /**
+     * Parses an address and resolves its host name on the calling thread, so that slow DNS does not
+     * stall the shared I/O threads.
+     */
     private static InetSocketAddress resolve(String address) {
         InetSocketAddress parsed = Addresses.parse(address);
         InetSocketAddress resolved =
@@ -228,7 +238,10 @@ final class Connector implements AutoCloseable {
         }
     }
 
-    /** Returns the body of a successful response and throws the error of any other. */
+    /**
+     * Returns the body of a successful response. For an error response, throws the corresponding
+     * exception.
+     */
     static byte[] bodyOf(RemotingCommand response) {
         if (response.code() != ResponseCode.SUCCESS) {
             String remark = response.remark();

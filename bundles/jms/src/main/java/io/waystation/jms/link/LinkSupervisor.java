@@ -177,8 +177,9 @@ public final class LinkSupervisor {
             case UNSUPPORTED:
             case INTERNAL:
             case FULL:
-                // Retry these errors only on a reconnect, when the epoch is already set. A
-                // restarted node may not have loaded its users or feature level yet.
+                // Retry these errors only on a reconnect, because a restarted node may not have
+                // loaded its users or feature level yet. The connection epoch is null until the
+                // first successful connect.
                 return epoch != null;
             default:
                 return false;
@@ -232,7 +233,10 @@ public final class LinkSupervisor {
         }
     }
 
-    /** Sleeps for about 5% of the outage so far, or throws if the outage has lasted too long. */
+    /**
+     * Sleeps before the next connection attempt, for about 5% of the time since the connection was
+     * lost. Throws if the outage has exceeded its time limit.
+     */
     private void backOff(WireException cause) throws InterruptedException {
         long outageMs = elapsedMs(outageStartNs);
         if (isOverdue()) {

@@ -12,7 +12,10 @@ public final class Mutex {
     private final ReentrantLock lock = new ReentrantLock();
     private final Hold hold = lock::unlock;
 
-    /** Releases the lock at the end of a {@code try} statement. */
+    /**
+     * A handle on the acquired lock, which releases it at the end of a try-with-resources
+     * statement.
+     */
     public interface Hold extends AutoCloseable {
         @Override
         void close();

@@ -22,8 +22,8 @@ public final class Request {
     final byte[] body;
 
     /**
-     * The request's sequence number. A request that has none uses that of the most recent sequenced
-     * request.
+     * The request's sequence number. Operations that are not sequenced reuse the number of the most
+     * recent sequenced request.
      */
     final long sequence;
 
@@ -75,8 +75,9 @@ public final class Request {
     }
 
     /**
-     * Runs an action on success or failure, with the mutex held. The caller must hold it too. The
-     * action may run on an I/O thread: it must neither block nor submit requests.
+     * Registers an action that runs when this request succeeds or fails. The caller must hold the
+     * connection's mutex, and the action also runs with it held. The action may run on an I/O
+     * thread, so it must neither block nor submit requests.
      */
     public void whenDone(Runnable action) {
         if (isDone()) {

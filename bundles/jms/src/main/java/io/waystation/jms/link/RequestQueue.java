@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The unanswered requests of a connection, in order and within the send window. Guarded by the
- * connection's mutex.
+ * The ordered queue of a connection's unanswered requests. It also limits how many requests are in
+ * flight (the send window). Guarded by the connection's mutex.
  */
 final class RequestQueue {
 

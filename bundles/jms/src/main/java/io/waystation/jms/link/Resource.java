@@ -18,7 +18,10 @@ final class Resource {
         this.fields = fields;
     }
 
-    /** Returns whether the broker discards messages when it expires this resource. */
+    /**
+     * Returns whether this resource is a temporary destination or a non-durable subscription. The
+     * broker discards the messages of such a resource when it expires the connection.
+     */
     boolean holdsMessages() {
         JmsAddress address = fields.find(JmsField.DESTINATION);
         return address != null

@@ -36,7 +36,10 @@ final class ArrayLengthFilter implements InvocationHandler {
         elementsLeft = ELEMENTS_MIN + ELEMENTS_PER_BYTE * streamBytes;
     }
 
-    /** Adds the limit to a stream; a JVM-wide filter ({@code jdk.serialFilter}) still applies. */
+    /**
+     * Installs the array length limit on a stream. A JVM-wide filter ({@code jdk.serialFilter})
+     * still applies.
+     */
     static void install(ObjectInputStream stream, int streamBytes) {
         try {
             Class<?> api = Class.forName(API);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public final class ClassAllowList {
 
-    /** The name of the URL option. */
+    /** The name of the connection URL option that lists additional allowed classes. */
     public static final String OPTION = "allowedClasses";
 
     private static final Pattern JDK_TYPES =
@@ -55,7 +55,10 @@ public final class ClassAllowList {
         return new ClassAllowList(names);
     }
 
-    /** Checks a name in the form of {@link Class#getName}; an array counts as its element type. */
+    /**
+     * Throws if the class is not allowed. The name has the format of {@link Class#getName}. An
+     * array is allowed if its element type is.
+     */
     void check(String className) throws InvalidClassException {
         String name = className;
         if (name.startsWith("[")) {

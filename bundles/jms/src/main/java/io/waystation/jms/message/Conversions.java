@@ -64,7 +64,7 @@ final class Conversions {
         return value == null ? null : value.toString();
     }
 
-    /** Returns the array itself, not a copy. */
+    /** Converts a map or stream value to a byte array. The array is not copied. */
     static byte @Nullable [] toBytes(@Nullable Object value) throws MessageFormatException {
         if (value == null || value instanceof byte[]) {
             return (byte[]) value;
@@ -72,7 +72,10 @@ final class Conversions {
         throw inconvertible(value, "byte[]");
     }
 
-    /** Copies an array; all other values are immutable. */
+    /**
+     * Returns a defensive copy of a byte array. Any other value is immutable and is returned as it
+     * is.
+     */
     static @Nullable Object copy(@Nullable Object value) {
         return value instanceof byte[] ? ((byte[]) value).clone() : value;
     }

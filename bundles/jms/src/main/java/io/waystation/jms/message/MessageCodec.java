@@ -46,9 +46,9 @@ public final class MessageCodec {
     }
 
     /**
-     * Returns the envelope of a message, with its whole body.
+     * Encodes a message, including its complete body, as the envelope that the broker stores.
      *
-     * @param isDelayed whether the broker must wait for the message's delivery time
+     * @param isDelayed whether the broker must withhold the message until its delivery time
      */
     public static JmsFields encode(
             WaystationMessage message, JmsAddress destination, boolean isDelayed)

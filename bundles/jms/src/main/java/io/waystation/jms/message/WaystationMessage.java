@@ -44,7 +44,10 @@ public class WaystationMessage implements Message {
     private boolean bodyReadOnly;
     private JmsExceptions.Action acknowledgement = () -> {};
 
-    /** Makes the message read-only and sets what {@link #acknowledge} does. */
+    /**
+     * Marks the message as received: makes it read-only, and registers the action that {@link
+     * #acknowledge} runs.
+     */
     final void markReceived(JmsExceptions.Action onAcknowledge) {
         propertiesReadOnly = true;
         bodyReadOnly = true;
@@ -64,7 +67,10 @@ public class WaystationMessage implements Message {
         return null;
     }
 
-    /** Returns the body as {@link #getBody} presents it, or null if there is none. */
+    /**
+     * Returns the body as the Java object that {@link #getBody} returns, or null if there is no
+     * body.
+     */
     @Nullable Object bodyValue() throws JMSException {
         return null;
     }
@@ -111,7 +117,8 @@ public class WaystationMessage implements Message {
     }
 
     @Override
-    @SuppressWarnings("rawtypes") // The interface declares a raw type.
+    @SuppressWarnings("rawtypes") // The JMS Message interface declares this parameter as a raw
+    // Class.
     public boolean isBodyAssignableTo(Class target) throws JMSException {
         try {
             Object body = bodyValue();

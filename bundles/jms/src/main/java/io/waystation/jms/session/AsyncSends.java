@@ -30,7 +30,10 @@ final class AsyncSends {
         completed = mutex.newCondition();
     }
 
-    /** Schedules the listener, then blocks while too many sends are incomplete. */
+    /**
+     * Registers an asynchronous send, and schedules its completion listener to run once the send
+     * completes. Then blocks while the number or total size of incomplete sends is at its limit.
+     */
     void add(
             JmsExceptions.Action confirmation,
             int bytes,
@@ -67,8 +70,10 @@ final class AsyncSends {
     }
 
     /**
-     * Waits until all completion listeners have returned. Throws if called from a completion
-     * listener, which must not perform {@code action}.
+     * Waits until all completion listeners have returned. Throws if it is called from a completion
+     * listener.
+     *
+     * @param action describes the caller's operation, for the error message
      */
     void awaitBefore(String action) throws IllegalStateException {
         checkNotInListener(action);

@@ -40,7 +40,10 @@ final class ConnectionDestinations implements TemporaryDestination.Deleter {
         return resolve(address);
     }
 
-    /** Reports an invalid destination early; the broker checks again when it stores a message. */
+    /**
+     * Validates a destination, so that an invalid one is reported before a message is sent. The
+     * broker validates it again when it stores a message.
+     */
     void verify(JmsAddress address) throws JMSException {
         if (address.isTemporary()) {
             if (isOwn(address) && !link.hasResource(address)) {

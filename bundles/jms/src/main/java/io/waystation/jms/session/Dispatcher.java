@@ -38,7 +38,10 @@ final class Dispatcher {
     private final Mutex mutex;
     private final Condition changed;
 
-    /** Open consumers, rotated so that their listeners take turns. */
+    /**
+     * The session's open consumers. The deque is rotated so that their listeners are served
+     * round-robin.
+     */
     private final Deque<WaystationConsumer> consumers = new ArrayDeque<>();
 
     /**
@@ -47,7 +50,9 @@ final class Dispatcher {
      */
     private final List<ActiveDelivery> activeDeliveries = new ArrayList<>();
 
-    /** Deliveries that a connection consumer has assigned to this session. */
+    /**
+     * The messages that a JMS {@code ConnectionConsumer} has assigned to this session for delivery.
+     */
     private final Deque<JmsFields> assigned = new ArrayDeque<>();
 
     private boolean hasListenerThread;
@@ -158,7 +163,10 @@ final class Dispatcher {
         assigned.add(delivery);
     }
 
-    /** Discards the assigned deliveries after the broker has requeued them. */
+    /**
+     * Discards the messages that a connection consumer assigned to this session. Called after the
+     * broker has requeued them.
+     */
     void discardAssigned() {
         assigned.clear();
     }
@@ -166,7 +174,8 @@ final class Dispatcher {
     void listenersChanged() {
         if (!hasListenerThread && hasListeners()) {
             Thread thread = new Thread(this::runListeners, "waystation-jms-session");
-            // Applications rely on a listener to keep the JVM running after main returns.
+            // Use a non-daemon thread, because applications rely on a message listener to keep the
+            // JVM running after main returns.
             thread.setDaemon(false);
             thread.start();
             hasListenerThread = true;

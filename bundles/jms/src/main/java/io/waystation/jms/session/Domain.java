@@ -10,7 +10,10 @@ public enum Domain {
     QUEUE,
     TOPIC;
 
-    /** Rejects an inherited operation that belongs to the other domain. */
+    /**
+     * Throws if the operation is not available in this domain, such as a topic operation on a queue
+     * session.
+     */
     void require(Domain needed) throws IllegalStateException {
         if (this != ANY && this != needed) {
             throw new IllegalStateException(

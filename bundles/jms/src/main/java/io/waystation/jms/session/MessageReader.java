@@ -17,7 +17,10 @@ import java.nio.ByteBuffer;
 import javax.jms.JMSException;
 import javax.jms.Message;
 
-/** Turns delivered and browsed items into messages, and downloads large bodies. Thread-safe. */
+/**
+ * Converts the entries of the broker's deliveries and browse responses to JMS messages, and
+ * downloads large message bodies. Thread-safe.
+ */
 final class MessageReader {
 
     private final BrokerLink link;

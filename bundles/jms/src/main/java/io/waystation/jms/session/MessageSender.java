@@ -38,7 +38,10 @@ final class MessageSender {
         link = connection.link;
     }
 
-    /** Sends a message; without a listener, waits until it is stored or part of the transaction. */
+    /**
+     * Sends a message. If there is no completion listener, waits until the message has been stored
+     * or added to the transaction.
+     */
     void send(
             Destination destination,
             @Nullable Message message,
@@ -97,8 +100,9 @@ final class MessageSender {
             try {
                 message.setJMSDestination(destination);
             } catch (JMSException | ClassCastException ignored) {
-                // Some providers reject a Waystation destination. This is harmless, because the
-                // copy that is sent has the header.
+                // Ignore the failure. Some JMS providers do not accept a Waystation destination as
+                // a header of their messages. This is harmless, because the copy that is sent has
+                // the header.
             }
         }
         return own;
@@ -123,7 +127,7 @@ final class MessageSender {
             }
             work.send(encoded, false).run();
         } catch (JMSException e) {
-            // A chunk without a body discards the upload.
+            // Tell the broker to discard the partial upload, by sending a chunk without a body.
             link.submit(JmsOperation.WRITE_CHUNK, chunk.with(JmsField.BODY, null));
             throw e;
         }

@@ -17,16 +17,19 @@ import javax.jms.ExceptionListener;
 import javax.jms.JMSException;
 
 /**
- * The deliveries that a consumer has not yet passed to the application, and the credit that limits
- * them. Guarded by the connection's mutex.
+ * Buffers the messages that a consumer has received but not yet passed to the application, and
+ * manages the consumer's flow-control credit. Guarded by the connection's mutex.
  *
- * <p>Credit is granted only when the application asks for a message. The window starts at one
- * message and grows while the application consumes quickly, so an idle, slow or short-lived
- * consumer does not withhold messages from others.
+ * <p>Credit is granted to the broker only when the application requests a message. The prefetch
+ * window starts at one message and grows while the application consumes quickly. An idle, slow or
+ * short-lived consumer therefore does not withhold messages from other consumers.
  */
 final class PrefetchBuffer {
 
-    /** The number of consumed messages after which the window grows by one. */
+    /**
+     * The prefetch window grows by one message each time the application has consumed this many
+     * messages.
+     */
     private static final int GROWTH_DIVISOR = 4;
 
     /**
@@ -41,7 +44,8 @@ final class PrefetchBuffer {
     private final ExceptionListener onRefusal;
     private final Deque<JmsFields> deliveries = new ArrayDeque<>();
 
-    // The buffered messages plus the credit that the broker has not used yet.
+    // The number and size of the buffered messages, plus the flow-control credit that the broker
+    // has not used yet.
     private int outstanding;
     private long outstandingBytes;
 
@@ -73,7 +77,10 @@ final class PrefetchBuffer {
         }
     }
 
-    /** Requests more messages if the window has room, and returns whether one is buffered. */
+    /**
+     * Requests more messages if the prefetch window has room, and returns whether at least one
+     * message is buffered.
+     */
     boolean fill() {
         if (isProcessing) {
             isProcessing = false;
@@ -103,8 +110,8 @@ final class PrefetchBuffer {
     }
 
     /**
-     * Throws the error with which the broker refused credit, such as a revoked permission, and
-     * clears it to allow a retry.
+     * Throws the recorded error if the broker has rejected a credit grant, for example because a
+     * permission was revoked. The error is then cleared, so that the next call can retry.
      */
     void checkNotRefused() throws JMSException {
         JMSException reason = refusal;
@@ -124,7 +131,7 @@ final class PrefetchBuffer {
         return delivery;
     }
 
-    /** Undoes the last {@link #take}. */
+    /** Puts a message back at the head of the buffer, which undoes the last {@link #take}. */
     void putBack(JmsFields delivery) {
         deliveries.addFirst(delivery);
         outstanding++;
@@ -180,8 +187,8 @@ final class PrefetchBuffer {
     }
 
     /**
-     * Returns whether credit may be granted. It may not while a request that resets the credit is
-     * in flight.
+     * Returns whether flow-control credit may be granted to the broker. It must not be granted
+     * while a recall or drain request is in flight, because those reset the credit.
      */
     boolean canGrant() {
         return recallsInFlight == 0 && !isDraining;

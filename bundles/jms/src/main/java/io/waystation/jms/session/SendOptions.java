@@ -23,12 +23,15 @@ public class SendOptions {
     private boolean disableMessageTimestamp;
 
     /**
-     * Checks that the owner is open, before each access. A producer that can be closed overrides
-     * this method.
+     * Checks that the producer is open; called before each access to an option. It does nothing by
+     * default, and a producer that can be closed overrides it.
      */
     void checkOpen() throws JMSException {}
 
-    /** Returns a copy with the options that one send overrides. */
+    /**
+     * Returns a copy of these options for a single send, with the given delivery mode, priority and
+     * time to live.
+     */
     final SendOptions with(int newDeliveryMode, int newPriority, long newTimeToLiveMs)
             throws JMSException {
         checkOpen();
@@ -41,7 +44,10 @@ public class SendOptions {
         return copy;
     }
 
-    /** Sets the headers that follow from these options. */
+    /**
+     * Sets the JMS headers that these options determine, such as the priority and expiration, on a
+     * message.
+     */
     final void applyTo(Message message, long nowMs) throws JMSException {
         message.setJMSDeliveryMode(deliveryMode);
         message.setJMSPriority(priority);
@@ -115,7 +121,9 @@ public class SendOptions {
         return deliveryDelayMs;
     }
 
-    /** Records the hint; every message gets an ID regardless. */
+    /**
+     * Stores the setting, which JMS defines as a hint. It has no effect: every message gets an ID.
+     */
     public void setDisableMessageID(boolean value) throws JMSException {
         checkOpen();
         disableMessageId = value;

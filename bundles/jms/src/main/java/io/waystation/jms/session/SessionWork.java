@@ -76,14 +76,18 @@ final class SessionWork {
         }
     }
 
-    /** Records a delivery that the application is about to see. */
+    /** Adds a message to the current unit of work, just before it is passed to the application. */
     void addDelivery(JmsFields delivery) {
         try (Mutex.Hold hold = link.mutex().hold()) {
             current.addDelivery(delivery);
         }
     }
 
-    /** Records a synchronous receive; returns false if the message went back to the broker. */
+    /**
+     * Records a message that the application receives synchronously, and acknowledges it if the
+     * session mode is automatic. Returns false if the message has been returned to the broker for
+     * redelivery.
+     */
     boolean addReceived(JmsFields delivery, boolean isLastBuffered) throws JMSException {
         // Use a separate unit of work, because the current one may hold a message that a listener
         // is still processing.
@@ -102,7 +106,10 @@ final class SessionWork {
         return settle(received, isLastBuffered);
     }
 
-    /** Acknowledges after a listener has returned, if the mode requires it. */
+    /**
+     * Acknowledges the delivered message after a message listener has returned, if the session mode
+     * acknowledges automatically.
+     */
     void acknowledgeAutomatically(boolean isLastBuffered) throws JMSException {
         if (isAborted) {
             rollBack();

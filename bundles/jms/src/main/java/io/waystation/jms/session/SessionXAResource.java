@@ -24,8 +24,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * Associates a session's work with XA branches. The broker holds the branches, so any resource can
- * complete or recover them. Thread-safe.
+ * Associates a session's sends and receives with XA transaction branches. The broker stores the
+ * branches, so any {@code XAResource} can complete or recover them. Thread-safe.
  */
 final class SessionXAResource implements XAResource {
 
@@ -88,8 +88,8 @@ final class SessionXAResource implements XAResource {
 
     private UnitOfWork dissociate(boolean hasFailed) {
         active = null;
-        // A failure reported from another thread is an asynchronous abort, such as a transaction
-        // timeout.
+        // If a thread other than the application's ends the branch with TMFAIL, the transaction
+        // manager is aborting it asynchronously, for example on a transaction timeout.
         return work.leaveBranch(hasFailed && applicationThread != Thread.currentThread());
     }
 
@@ -153,7 +153,10 @@ final class SessionXAResource implements XAResource {
         call(JmsOperation.XA_FORGET, BranchId.of(xid).toFields());
     }
 
-    /** Returns all branches at the start of a scan, and none when the scan continues. */
+    /**
+     * Returns all recoverable branches at the start of a recovery scan ({@code TMSTARTRSCAN}), and
+     * an empty array on later calls of the scan.
+     */
     @Override
     public Xid[] recover(int flags) throws XAException {
         checkFlags(flags, TMNOFLAGS, TMSTARTRSCAN, TMENDRSCAN, TMSTARTRSCAN | TMENDRSCAN);

@@ -52,7 +52,10 @@ final class UnitOfWork {
         return deliveryIds.isEmpty() && buffered.isEmpty() && transactionNumber == null;
     }
 
-    /** Keeps a message for the commit; returns false if the buffer has no room for it. */
+    /**
+     * Buffers a message on the client, to be sent with the commit request. Returns false if the
+     * buffer has no room for it.
+     */
     boolean buffer(byte[] envelope) {
         if (buffered.size() >= BUFFERED_MAX
                 || bufferedBytes + envelope.length > BUFFERED_BYTES_MAX) {
@@ -64,8 +67,9 @@ final class UnitOfWork {
     }
 
     /**
-     * Stages the buffered messages and the given one on the broker. On failure only the given
-     * message is dropped. The caller holds the mutex.
+     * Sends the buffered messages and the given message to the broker as an uncommitted part of the
+     * transaction. If the request fails, only the given message is dropped. The caller holds the
+     * connection's mutex.
      */
     Request stage(BrokerLink link, byte[] envelope) {
         if (transactionNumber == null) {
@@ -95,7 +99,7 @@ final class UnitOfWork {
         return request;
     }
 
-    /** Returns the fields of {@code COMMIT} and {@code XA_END}. */
+    /** Returns this unit of work as the fields of a {@code COMMIT} or {@code XA_END} request. */
     JmsFields toFields() {
         return idsBetween(0, deliveryIds.size())
                 .with(JmsField.TRANSACTION, transactionNumber)

@@ -46,7 +46,10 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
     final ConnectionDestinations destinations;
     final MessageReader reader;
 
-    /** The buffers of open consumers by consumer number. Guarded by the mutex. */
+    /**
+     * The prefetch buffers of the open consumers, by consumer number. Guarded by the connection's
+     * mutex.
+     */
     final Map<Long, PrefetchBuffer> buffers = new HashMap<>();
 
     private final Domain domain;
@@ -310,7 +313,8 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
     }
 
     /**
-     * Reports to the exception listener a problem that cannot be thrown from an application call.
+     * Notifies the connection's exception listener of an asynchronous error, which cannot be thrown
+     * to an application call.
      */
     void report(JMSException problem) {
         if (isClosing) {

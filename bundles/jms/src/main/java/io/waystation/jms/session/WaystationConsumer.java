@@ -26,7 +26,7 @@ import javax.jms.TopicSubscriber;
 /** A consumer of a queue or subscription. Used by its session's thread; any thread may close it. */
 public final class WaystationConsumer implements QueueReceiver, TopicSubscriber {
 
-    /** The timeout of a receive that does not wait for new messages. */
+    /** The timeout value that makes a receive call return without waiting for new messages. */
     public static final long NO_WAIT = -1;
 
     /**
@@ -69,7 +69,11 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         }
     }
 
-    /** Opens a consumer from the fields of {@code OPEN_CONSUMER}. */
+    /**
+     * Opens a consumer on the broker.
+     *
+     * @param definition the fields of the {@code OPEN_CONSUMER} request
+     */
     static WaystationConsumer open(WaystationSession session, JmsFields definition)
             throws JMSException {
         WaystationConsumer consumer = new WaystationConsumer(session, definition);
@@ -149,8 +153,9 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     }
 
     /**
-     * Applies the extractor to a message. If the extractor fails in an auto-acknowledge session,
-     * the message is put back for the next receive. Other sessions treat it as delivered.
+     * Extracts the result of a receive call, such as the body, from a message. If that fails in a
+     * session that acknowledges automatically, the message is put back for the next receive. In
+     * other sessions it counts as delivered.
      */
     private <T> T extract(Extractor<T> extractor, Message message, JmsFields delivery)
             throws JMSException {
@@ -204,8 +209,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     }
 
     /**
-     * Requests the messages that the broker already has, so that a short timeout does not miss
-     * them. Returns whether one is buffered.
+     * Fetches the messages that are already available on the broker, so that a receive with a short
+     * timeout does not miss them. Returns whether a message is now buffered.
      */
     private boolean drain() throws JMSException {
         long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT_NS;
@@ -229,7 +234,10 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
         return !isClosing && !dispatcher.isShutDown();
     }
 
-    /** Returns the listener that gets the next message. The caller holds the mutex. */
+    /**
+     * Returns the consumer's message listener, or null if it has none or is closing. The caller
+     * holds the connection's mutex.
+     */
     @Nullable MessageListener listener() {
         return isClosing ? null : listener;
     }
@@ -286,8 +294,8 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     }
 
     /**
-     * Waits for a delivery in progress, then submits the close request without waiting for its
-     * response.
+     * Starts closing the consumer. Waits until any delivery in progress has finished, then submits
+     * the close request to the broker without waiting for the response.
      */
     Request beginClose() {
         try (Mutex.Hold hold = link.mutex().hold()) {

@@ -349,8 +349,8 @@ public class WaystationSession implements QueueSession, TopicSession {
     }
 
     /**
-     * Takes the current unit of work. Throws if a concurrent close has rolled it back, so that the
-     * caller does not report success.
+     * Removes and returns the session's current unit of work. Throws if a concurrent close has
+     * rolled it back, so that the caller does not report success.
      */
     private UnitOfWork takeWork() throws IllegalStateException {
         try (Mutex.Hold hold = connection.link.mutex().hold()) {
@@ -421,7 +421,10 @@ public class WaystationSession implements QueueSession, TopicSession {
         return false;
     }
 
-    /** Rejects an action that would wait for the message or completion listener that calls it. */
+    /**
+     * Throws if it is called from a message listener or completion listener of this session. The
+     * given action waits for listeners to return, so it would deadlock there.
+     */
     public void checkNotInListener(String action) throws IllegalStateException {
         try (Mutex.Hold hold = connection.link.mutex().hold()) {
             dispatcher.checkNotInListener(action);

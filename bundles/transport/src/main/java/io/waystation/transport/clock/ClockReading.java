@@ -5,8 +5,9 @@ package io.waystation.transport.clock;
  * clock, so that it stays valid when this node's wall clock jumps.
  *
  * @param offsetMs the lower bound of the offset
- * @param errorMs the uncertainty above that bound, which is the round-trip time of the measurement
- * @param isCurrent whether the measured node is this node or a connected peer
+ * @param errorMs how far the true offset can exceed {@code offsetMs}; this is the round-trip time
+ *     of the measurement
+ * @param isCurrent whether the measured node is this node or a currently connected peer
  */
 record ClockReading(long offsetMs, long errorMs, boolean isCurrent) {
 

@@ -18,7 +18,10 @@ record ClockVote(ClockReading own, Collection<ClockReading> peers, int nodeCount
     private static final Comparator<ClockReading> BY_TIME =
             Comparator.comparingLong(ClockReading::offsetMs);
 
-    /** Returns whether the cluster has enough nodes to outvote a clock. */
+    /**
+     * Returns whether the cluster has enough nodes for a majority to overrule one node's wrong
+     * clock.
+     */
     boolean isPossible() {
         return nodeCount >= NODES_MIN;
     }
@@ -36,8 +39,9 @@ record ClockVote(ClockReading own, Collection<ClockReading> peers, int nodeCount
     }
 
     /**
-     * Returns the clock to follow. Without a majority it is the earliest one, because firing a
-     * timer or deleting data late is recoverable, whereas doing so early is not.
+     * Returns the clock that this node should use. If no majority agrees on one, returns the clock
+     * with the earliest time. Firing a timer or deleting data late is recoverable, whereas doing so
+     * early is not.
      */
     ClockReading choice() {
         if (!isPossible()) {

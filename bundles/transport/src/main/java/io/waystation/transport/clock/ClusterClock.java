@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * milliseconds in 8 bytes, big-endian.
  */
 public final class ClusterClock implements NodeClock, AutoCloseable {
-    /** The largest difference at which two clocks still agree. */
+    /** The maximum skew at which two nodes' clocks are still considered to agree. */
     static final long SKEW_MS_MAX = 5_000;
 
     private static final String CHANNEL = "clock";
@@ -54,8 +54,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
     private volatile @Nullable NodeChannel channel;
 
     /**
-     * The clock that the last vote chose. While it is null, the machine's clock is used without a
-     * check.
+     * The clock that was chosen in the last majority vote among the nodes' clocks. While it is
+     * null, the machine's clock is used without a check.
      */
     private volatile @Nullable Choice choice;
 
@@ -86,8 +86,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
             ReplicaAlarms alarms) {
         ClusterClock clock = new ClusterClock(machine, transport, environment, alarms);
         clock.channel = transport.open(CHANNEL, clock.new Listener());
-        // Peers that connected before the channel field was assigned have not been sent a request
-        // yet.
+        // Send a clock request to every peer now. Peers that connected while the channel was still
+        // being opened have not received one.
         transport.nodes().forEach(clock::request);
         clock.executor.execute(clock::tick);
         return clock;
@@ -101,7 +101,7 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
             return machineMs;
         }
         // Derive the time from the monotonic clock. A large jump of the machine's wall clock then
-        // has no effect until the next vote accepts it.
+        // has no effect until the next comparison with the peers' clocks accepts it.
         long chosenMs = monotonicMs() + current.offsetMs();
         return current.isOwn() && Math.abs(machineMs - chosenMs) <= SKEW_MS_MAX
                 ? machineMs
@@ -139,7 +139,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
         long nowMs = monotonicMs();
         ClockReading reading = new ClockReading(peerWallMs - nowMs, nowMs - requestedMs, true);
         Measurement previous = measurements.get(peer);
-        // Keeping the more precise of two consistent readings avoids jitter.
+        // To avoid jitter, keep the previous reading if it is consistent with the new one and at
+        // least as precise.
         if (previous != null
                 && previous.reading().distanceMs(reading) == 0
                 && previous.reading().errorMs() <= reading.errorMs()) {

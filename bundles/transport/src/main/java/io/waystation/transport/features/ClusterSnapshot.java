@@ -17,13 +17,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A node's view of its cluster at one instant, with the rules for its state transitions. Performs
- * no I/O.
+ * A node's view of the feature levels and cluster ids in its cluster at one instant. It computes
+ * the node's next {@link FeatureState}, and performs no I/O.
  *
  * @param own this node's state and all nodes known to it
- * @param supported the highest level of each connected node, including this one
- * @param announced the last announcement of each connected node, including this one; nodes of the
- *     first release send none
+ * @param supported the highest feature level that each connected node supports, including this one
+ * @param announced the last announcement of each connected node, including this one; nodes that run
+ *     Waystation's first release send none
  */
 record ClusterSnapshot(
         Announcement own,
@@ -34,17 +34,17 @@ record ClusterSnapshot(
             Comparator.comparingInt(state -> state.level().number());
 
     /**
-     * Returns the state to which this node must move automatically, or its current state if no
-     * change is needed.
+     * Returns the {@link FeatureState} that this node must adopt based on its peers' announcements,
+     * or its current state if no change is needed.
      */
     FeatureState next() {
         FeatureState current = own.state();
         if (current.stage() == Stage.JOINING) {
             return join();
         }
-        // A member adopts a higher level only from a peer whose upgrade an operator has finalized.
-        // Otherwise a new node that was created at a higher level would upgrade the cluster just by
-        // connecting.
+        // Adopt a higher feature level only from a peer on which an operator has finalized the
+        // upgrade. Otherwise a new node that was created at a higher level would upgrade the
+        // cluster just by connecting.
         return states().filter(
                         state -> state.stage() == Stage.FINALIZED && !state.conflictsWith(current))
                 .filter(state -> !current.level().isAtLeast(state.level()))
@@ -54,9 +54,9 @@ record ClusterSnapshot(
     }
 
     /**
-     * Returns the next state of a node that is rejoining after losing its data. Such a node never
-     * creates a cluster alone. It accepts a different cluster id only if none of its peers has the
-     * recorded id.
+     * Returns the next state of a node that is rejoining its cluster after losing its data. Such a
+     * node never creates a new cluster on its own. It accepts a different cluster id only if none
+     * of its peers has the id that it recorded before the loss.
      */
     FeatureState rejoin(Optional<ClusterId> recorded) {
         Optional<FeatureState> member =
@@ -104,13 +104,15 @@ record ClusterSnapshot(
         long old = supported.values().stream().filter(FeatureLevel.V1::equals).count();
         long atLevelOne = old + states().filter(state -> state.stage() != Stage.JOINING).count();
         if (atLevelOne > 0) {
-            // Settle on level 1 only if most peers are at that level or all peers have reported
-            // theirs. A single outdated node must not keep this node below the level of the others.
+            // Adopt feature level 1 only if most peers are at that level or all peers have reported
+            // their level. A single outdated node must not keep this node below the level of the
+            // others.
             int peers = own.nodes().size() - 1;
             boolean isCertain = 2 * atLevelOne > peers || old + announced.size() > peers;
             return isCertain ? own.state().with(Stage.MEMBER, FeatureLevel.V1) : own.state();
         }
-        // With identical node lists, every node that creates the cluster computes the same state.
+        // Create a new cluster only if all nodes are connected and have identical node lists. Every
+        // node then computes the same cluster id and feature level.
         boolean isNewCluster =
                 announced.keySet().equals(own.nodes())
                         && announced.values().stream()
@@ -120,7 +122,10 @@ record ClusterSnapshot(
                 : own.state();
     }
 
-    /** Returns the state that results when an operator finalizes the upgrade. */
+    /**
+     * Returns this node's state after an operator has finalized an upgrade, which raises the
+     * feature level to the latest one.
+     */
     FeatureState finalized() {
         boolean isStandalone = own.state().stage() == Stage.STANDALONE;
         return identity()
@@ -128,8 +133,8 @@ record ClusterSnapshot(
     }
 
     /**
-     * Returns the oldest announced state that has a cluster id. If none has one, returns the state
-     * with the oldest proposed id.
+     * Selects the announced state that determines the cluster id: the oldest one that has a cluster
+     * id or, if none has one, the one with the oldest proposed id.
      */
     private FeatureState identity() {
         return states().filter(state -> state.clusterId().isPresent())

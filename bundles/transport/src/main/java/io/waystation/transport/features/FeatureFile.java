@@ -17,8 +17,8 @@ import java.util.Optional;
 final class FeatureFile {
 
     /**
-     * Entries that indicate existing data. The first release wrote no state file, but left at least
-     * one of these.
+     * The names in the data directory that show that a node has already run on it. Waystation's
+     * first release wrote no state file, but always created at least one of these.
      */
     private static final List<String> EXISTING_DATA =
             List.of("groups", "controller", "management", "cluster-nodes");
@@ -37,7 +37,7 @@ final class FeatureFile {
         this.file = data.resolve("cluster.properties");
     }
 
-    /** Returns whether no release has run on this data directory. */
+    /** Returns whether no node has run on this data directory yet. */
     boolean isNewNode() {
         return isRestored() || EXISTING_DATA.stream().map(data::resolve).noneMatch(Files::exists);
     }
@@ -47,13 +47,16 @@ final class FeatureFile {
         return Files.exists(data.resolve(NEW_NODE_MARKER));
     }
 
-    /** Returns whether the file is unreadable, or is missing although other data exists. */
+    /**
+     * Returns whether the state file is unreadable, or is missing although the data directory
+     * contains other data.
+     */
     boolean isLostOrDamaged() {
         try {
             return read().isEmpty() && !isNewNode();
         } catch (WaystationException e) {
-            // Only the exception for a file from a newer release has no cause. Such a file is not
-            // damaged.
+            // An exception without a cause means that a newer release wrote the file, so the file
+            // is not damaged. All other read failures have a cause.
             return e.getCause() != null;
         }
     }
@@ -82,9 +85,10 @@ final class FeatureFile {
     }
 
     /**
-     * Reads the state, if there is one.
+     * Reads the stored feature state, or returns empty if there is no file.
      *
-     * @throws WaystationException ({@code FATAL}) if it is unreadable or of a newer release
+     * @throws WaystationException ({@code FATAL}) if the file is unreadable or was written by a
+     *     newer release
      */
     Optional<FeatureState> read() {
         if (Files.notExists(file)) {
@@ -118,7 +122,7 @@ final class FeatureFile {
     }
 
     /**
-     * Replaces the state atomically and durably.
+     * Replaces the stored feature state atomically and durably.
      *
      * @throws WaystationException ({@code RETRY}) if the file cannot be written
      */

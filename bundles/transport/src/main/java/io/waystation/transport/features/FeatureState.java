@@ -7,14 +7,16 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The cluster state that a node stores and announces.
+ * The feature level and cluster id that a node stores and announces to its peers.
  *
- * @param level the active level; while {@link Stage#JOINING}, the level that the node proposes
- * @param id the cluster id; below active level 2, the id that the node proposes
+ * @param level the active feature level; while {@link Stage#JOINING}, the level that the node
+ *     proposes
+ * @param id the cluster id; if the active level is below 2, the id that the node proposes
  * @param createdMs when the id was generated, in milliseconds since the epoch, or {@link
  *     #FIRST_RELEASE_MS}
- * @param isConfirmed whether the cluster is known to share the id. The second release could leave
- *     the nodes of one cluster with different ids, so only confirmed ids distinguish clusters
+ * @param isConfirmed whether the rest of the cluster is known to have the same id. Waystation's
+ *     second release could leave the nodes of one cluster with different ids, so only confirmed ids
+ *     distinguish clusters
  */
 record FeatureState(
         Stage stage, FeatureLevel level, ClusterId id, long createdMs, boolean isConfirmed) {
@@ -30,8 +32,8 @@ record FeatureState(
     static final long FIRST_RELEASE_MS = 0;
 
     /**
-     * Orders proposals by age. The oldest wins, so a standalone node that grows into a cluster
-     * keeps its id.
+     * Orders states by the creation time of their cluster ids, oldest first. The oldest proposed id
+     * wins, so a standalone node that grows into a cluster keeps its id.
      */
     static final Comparator<FeatureState> OLDEST_FIRST =
             Comparator.comparingLong(FeatureState::createdMs)
@@ -45,9 +47,11 @@ record FeatureState(
          * The node has not yet determined whether it forms a new cluster or joins an existing one.
          */
         JOINING,
-        /** The cluster has had this level since it was created. */
+        /**
+         * The node is a member of a cluster that has had this feature level since it was created.
+         */
         MEMBER,
-        /** An operator raised the cluster to this level. */
+        /** An operator raised the cluster to this feature level by finalizing an upgrade. */
         FINALIZED
     }
 

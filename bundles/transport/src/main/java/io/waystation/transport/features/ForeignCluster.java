@@ -7,13 +7,14 @@ import io.waystation.spi.alarm.ReplicaAlarms;
 /** A conflict between the cluster ids of this node and a peer. Immutable. */
 public record ForeignCluster(NodeId self, String ownId, NodeId peer, String peerId) {
     /**
-     * The alarm's duration, which exceeds the interval at which the peer reconnects or announces
-     * its id.
+     * How long the alarm stays active after it was last raised. This exceeds the interval at which
+     * the peer reconnects or announces its cluster id, so the alarm stays active while the conflict
+     * lasts.
      */
     private static final long ALARM_MS = 30_000;
 
     /**
-     * Raises or extends the alarm.
+     * Raises the {@code FOREIGN_CLUSTER} alarm for this conflict, or extends it if it is active.
      *
      * @param isRefused whether the nodes refuse each other's connections
      */

@@ -57,7 +57,7 @@ final class Membership {
         this.alarms = alarms;
     }
 
-    /** Returns the peers of the record, each as {@code id@host:port}. */
+    /** Returns the peers that are listed in the membership record, each as {@code id@host:port}. */
     List<String> recordedPeers() {
         MembershipRecord current = record;
         return current == null ? List.of() : current.peers();
@@ -68,16 +68,17 @@ final class Membership {
         return isRejoining;
     }
 
-    /** Returns the id of the recorded cluster, if it has one. */
+    /** Returns the cluster id that is stored in the membership record, if there is one. */
     Optional<ClusterId> recordedId() {
         return Optional.ofNullable(record).flatMap(each -> each.state().clusterId());
     }
 
     /**
-     * Reads the membership record and the stored state. If only the state file was lost, it is
-     * restored from the record. Call this method once.
+     * Reads the membership record and the stored feature state. If only the state file was lost, it
+     * is restored from the record. Call this method once.
      *
-     * @throws WaystationException if the state is inaccessible or of a newer release
+     * @throws WaystationException if the state file is inaccessible or was written by a newer
+     *     release
      */
     Optional<FeatureState> load(FeatureFile stateFile, boolean isStandalone) {
         if (isStandalone || stateFile.isRestored()) {
@@ -145,8 +146,9 @@ final class Membership {
     }
 
     /**
-     * Writes the rejoin marker. A failure aborts the startup, because the state file must never
-     * exist without the marker.
+     * Writes the marker file that shows that this node lost its data and is rejoining its cluster.
+     * A failure aborts the startup, because a rejoining node must never have a state file without
+     * the marker.
      */
     private void writeMarker() {
         try {
@@ -165,7 +167,10 @@ final class Membership {
         }
     }
 
-    /** Rewrites the record if it has changed. A failure raises an alarm; call it again to retry. */
+    /**
+     * Rewrites the membership record if the state or the peers have changed. A write failure raises
+     * an alarm; call this method again to retry.
+     */
     void update(FeatureState state, List<String> peers) {
         MembershipRecord next = new MembershipRecord(self, state, peers);
         if (file == null || state.stage() == Stage.JOINING || next.equals(record)) {

@@ -64,17 +64,22 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private boolean hasWriteFailed;
     private boolean hasRefusedLowerLevel;
 
-    /** Loads or creates the state of a node that keeps no membership record. */
+    /**
+     * Loads or creates this node's feature level and cluster id, without keeping a membership
+     * record outside the data directory.
+     */
     public NodeFeatures(NodeId self, Path data, boolean isStandalone, NodeEnvironment environment) {
         this(self, data, isStandalone, environment, null, ReplicaAlarms.NONE);
     }
 
     /**
-     * Loads or creates the state. Must be called before anything else writes to the data directory.
+     * Loads or creates this node's feature level and cluster id. Must be called before anything
+     * else writes to the data directory.
      *
      * @param membershipFile the membership record, outside the data directory, or null to keep no
      *     record
-     * @throws WaystationException ({@code FATAL}) if the state is unreadable or of a newer release
+     * @throws WaystationException ({@code FATAL}) if the state file is unreadable or was written by
+     *     a newer release
      */
     public NodeFeatures(
             NodeId self,
@@ -96,14 +101,15 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         StandaloneLogs logs = new StandaloneLogs(data);
         boolean joinsWithNewerLevel =
                 first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
-        // Record the logs that may have a newer format than the cluster supports. They were written
-        // by a standalone node or, if there is no stored state, restored from a backup.
+        // Record which message logs may have a newer format than the cluster supports. They were
+        // written while this node was standalone or, if there is no state file, restored from a
+        // backup.
         if (joinsWithNewerLevel && (loaded.stage() == Stage.STANDALONE || stored.isEmpty())) {
             logs.record();
         }
         newerLogs = joinsWithNewerLevel ? logs.remaining() : List.of();
-        // Without a stored state, run at level 1 until the state has been written. The node can
-        // then start on a full disk without using a level that it has not stored.
+        // If there is no state file, run at feature level 1 until one has been written. The node
+        // can then start on a full disk without using a level that it has not persisted.
         state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.V1);
         if (stored.equals(Optional.of(first))) {
             logState();
@@ -113,8 +119,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     /**
-     * Returns the level that peers must support in order to read everything that this node may
-     * replicate to them.
+     * Returns the feature level that peers must support in order to read everything that this node
+     * may replicate to them.
      */
     private FeatureLevel requiredLevel() {
         return newerLogs.isEmpty() ? level() : state.level();
@@ -129,12 +135,15 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
                         Stage.MEMBER, FeatureLevel.V1, id, FeatureState.FIRST_RELEASE_MS);
     }
 
-    /** Returns the object in which the transport records its handshakes. */
+    /**
+     * Returns the registry in which the transport records the feature level that each connected
+     * peer supports.
+     */
     public PeerLevels peers() {
         return peers;
     }
 
-    /** Returns the peers of the membership record, each as {@code id@host:port}. */
+    /** Returns the peers that are listed in the membership record, each as {@code id@host:port}. */
     public List<String> recordedPeers() {
         return membership.recordedPeers();
     }
@@ -169,7 +178,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         }
     }
 
-    /** Starts exchanging announcements. Call it once, and only on a cluster node. */
+    /**
+     * Starts exchanging feature levels and cluster ids with the other nodes. Call it once, and only
+     * on a cluster node.
+     */
     public synchronized void start(NodeTransport transport) {
         exchange = new Exchange(transport);
         reconcile();
@@ -316,7 +328,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
                     transport.nodes().stream()
                             .filter(node -> !node.equals(self))
                             .map(node -> node + "@" + transport.address(node))
-                            // A node that is being removed has no address.
+                            // Skip nodes that are being removed from the cluster, which no longer
+                            // have an address.
                             .filter(entry -> !entry.endsWith("@"))
                             .toList());
         }
@@ -346,7 +359,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         Exchange running = exchange;
         if (running != null) {
             Announcement own = snapshot().own();
-            // A message that cannot be sent is repeated at the next interval.
+            // A failed send is ignored, because the announcement is repeated periodically.
             own.nodes().forEach(node -> running.channel.send(node, own.encode()));
         }
     }

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The result of version negotiation in the transport's handshake. Thread-safe. */
+/**
+ * Tracks the feature level that each connected peer reported in the transport handshake, and
+ * disconnects peers below the required level. Thread-safe.
+ */
 public final class PeerLevels {
 
     private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
@@ -24,19 +27,22 @@ public final class PeerLevels {
     /**
      * Creates an empty registry.
      *
-     * @param required supplies the level that peers must support
+     * @param required supplies the feature level that peers must support
      */
     public PeerLevels(Supplier<FeatureLevel> required) {
         this.required = required;
     }
 
-    /** Returns the level that a peer must support to connect. */
+    /** Returns the feature level that a peer must support to connect. */
     public FeatureLevel required() {
         FeatureLevel level = required.get();
         return level.isAtLeast(minimum) ? level : minimum;
     }
 
-    /** Disconnects and refuses peers below a level. Call it before that level is used. */
+    /**
+     * Disconnects the peers that do not support the given feature level, and rejects them from now
+     * on. Call it before this node uses that level.
+     */
     void raiseTo(FeatureLevel level) {
         minimum = level;
         connections.values().stream()
@@ -45,7 +51,7 @@ public final class PeerLevels {
     }
 
     /**
-     * Records the highest level that a connected peer supports.
+     * Records the highest feature level that a connected peer supports.
      *
      * @param close closes the connection; blocks until it is closed, except on the I/O thread
      * @return the action to run when the connection closes

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Records the broker groups whose logs a node brought with it when it joined a cluster. These logs
- * were written above feature level 1 by a standalone node, or were restored from a backup. They
- * must never be replicated to a node at a lower level. Not thread-safe.
+ * Records the broker groups whose message logs already existed on this node when it joined a
+ * cluster. These logs were written above feature level 1 by a standalone node, or were restored
+ * from a backup. They must never be replicated to a node at a lower level. Not thread-safe.
  */
 record StandaloneLogs(Path data) {
     private static final String FILE = "standalone-groups";
@@ -24,7 +24,10 @@ record StandaloneLogs(Path data) {
      */
     private static final String DISCARDED = "left-group";
 
-    /** Records the groups that exist now. Call it when the node first starts in a cluster. */
+    /**
+     * Records the broker groups that currently have a directory on this node. Call it when the node
+     * first starts in a cluster.
+     */
     void record() {
         Path groups = data.resolve("groups");
         if (Files.notExists(groups)) {
@@ -44,7 +47,10 @@ record StandaloneLogs(Path data) {
         }
     }
 
-    /** Returns the recorded directories that still exist. Call it before any group is opened. */
+    /**
+     * Returns the directories of the recorded broker groups that still exist. Call it before any
+     * broker group is opened.
+     */
     List<Path> remaining() {
         try {
             List<Path> remaining =

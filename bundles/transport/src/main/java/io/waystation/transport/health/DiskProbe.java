@@ -12,10 +12,14 @@ import java.nio.file.Path;
 /** Tests whether the disk completes an fsync. Called by one thread at a time; blocks. */
 @FunctionalInterface
 interface DiskProbe {
-    /** Returns false if the disk reports an error, such as a lack of space. */
+    /**
+     * Performs a test fsync. Returns false if the disk reports an error, such as a lack of space.
+     */
     boolean fsync();
 
-    /** Returns a probe that leaves no file in the directory. */
+    /**
+     * Returns a probe that tests the disk that holds the given directory. It leaves no file behind.
+     */
     static DiskProbe of(Path directory) {
         Path path = directory.resolve(".disk-probe");
         return () -> {

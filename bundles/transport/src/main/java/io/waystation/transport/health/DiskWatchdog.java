@@ -31,15 +31,16 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Raises an alarm when this node's disk stalls, and suspends its replication and election channels
- * if healthy nodes can take over.
+ * Raises an alarm when this node's disk stalls. If healthy nodes can take over, it also suspends
+ * this node's replication and election channels.
  *
- * <p>Once the disk has stalled for half of the timeout, the node sends its peers a health request
- * on every tick. A peer responds only after a successful fsync, and only if its own disk is making
- * progress. A late response is ignored, so no node withdraws when all disks are slow.
+ * <p>Once the disk has stalled for half of the stall timeout, the node sends its peers a health
+ * request on every tick. A peer responds only after a successful fsync, and only if its own disk is
+ * making progress. A late response is ignored, so no node suspends its channels when all disks are
+ * slow.
  *
- * <p>{@link #tick} must be called from a single thread, and never accesses the disk or logs. All
- * other methods are thread-safe.
+ * <p>{@link #tick} must be called from a single thread. It never accesses the disk and never writes
+ * log messages. All other methods are thread-safe.
  */
 final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoCloseable {
     static final long TICK_MS = 500;
@@ -70,7 +71,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
 
     private final int timeoutTicks;
 
-    /** The number of ticks within which a healthy disk responds. */
+    /**
+     * The limit, in ticks, on how long a disk operation may take if the disk is to count as
+     * healthy.
+     */
     private final int promptTicks;
 
     private final NodeTransport transport;
@@ -81,7 +85,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     private final StallDetector detector = new StallDetector();
     private final OwnProbe probe = new OwnProbe();
 
-    /** The tick number of each peer's latest unanswered request. */
+    /**
+     * For each peer, the tick number of its latest health request that this node has not answered
+     * yet.
+     */
     private final Map<NodeId, Long> requests = new ConcurrentHashMap<>();
 
     /**
@@ -110,8 +117,8 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
     }
 
     /**
-     * Samples the disk activities and updates the alarm. Must be called every {@link #TICK_MS}
-     * milliseconds.
+     * Checks whether the pending disk operations have made progress, and raises or clears the stall
+     * alarm. Must be called every {@link #TICK_MS} milliseconds.
      */
     void tick() {
         tick++;
@@ -218,7 +225,10 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         suspension.suspendChannels(_ -> false);
     }
 
-    /** Runs one probe at a time, and responds to the requests that arrived before it. */
+    /**
+     * Probes this node's disk, one probe at a time. If the disk is healthy, it answers the peers'
+     * health requests that arrived before the probe started.
+     */
     private final class OwnProbe implements DiskUser {
         private final AtomicLong completed = new AtomicLong();
         private long started;

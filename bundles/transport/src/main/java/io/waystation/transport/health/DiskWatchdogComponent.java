@@ -89,13 +89,13 @@ public final class DiskWatchdogComponent implements NodeAlarmSource, DiskHealth 
         }
     }
 
-    /** Starts watching a component. */
+    /** Registers a component whose disk operations the watchdog monitors for stalls. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addUser(DiskUser user) {
         users.add(user);
     }
 
-    /** Stops watching a component. */
+    /** Unregisters a component, so that its disk operations are no longer monitored. */
     public void removeUser(DiskUser user) {
         users.remove(user);
     }

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the activity that has gone longest without progress. It counts samples rather than time, so
- * that a pause of the whole process is not mistaken for a stall. Not thread-safe.
+ * Finds the disk activity that has gone longest without progress. It counts samples rather than
+ * time, so that a pause of the whole process is not mistaken for a stall. Not thread-safe.
  */
 final class StallDetector {
-    /** An activity, and the number of consecutive samples in which it made no progress. */
+    /**
+     * A pending disk activity, and the number of consecutive samples in which it made no progress.
+     */
     record Wait(String name, long completed, int samples) {
         static final Wait NONE = new Wait("", 0, 0);
     }
@@ -23,7 +25,10 @@ final class StallDetector {
     private Map<String, Wait> waits = Map.of();
     private IdentityHashMap<SerialExecutor, Ping> pings = new IdentityHashMap<>();
 
-    /** Takes a sample, and returns the longest wait. */
+    /**
+     * Samples the disk activities of the given components, and returns the one that has gone
+     * longest without progress.
+     */
     Wait sample(List<DiskUser> users) {
         Map<String, Wait> next = new HashMap<>();
         Wait longest = Wait.NONE;

@@ -134,8 +134,8 @@ record ClusterTls(
     }
 
     /**
-     * Requires a connected majority, because a change on an isolated node could reinstate its
-     * outdated CA.
+     * Checks that TLS is enabled and that a majority of the nodes is connected. A CA change on an
+     * isolated node could otherwise reinstate that node's outdated CA.
      */
     private void requireMajority() {
         Check.input(

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 /**
  * The TLS status that a node reports to its peers.
  *
- * @param chains the certificate chains by use: {@link #ISSUED}, {@link #CONFIGURED} or the setting
- *     of another port
- * @param problem the reason why the last reload or renewal failed, or empty
+ * @param chains the node's certificate chains. The key is {@link #ISSUED}, {@link #CONFIGURED}, or
+ *     the name of the setting that configures another port's certificate
+ * @param problem the reason why the last certificate reload or renewal failed, or empty
  */
 record NodeReport(
         TlsPolicy minimum,

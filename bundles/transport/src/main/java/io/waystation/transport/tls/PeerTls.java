@@ -52,8 +52,8 @@ public final class PeerTls {
     }
 
     /**
-     * Creates the handler for one connection. The caller must check {@link #rejection} and the
-     * secret.
+     * Creates the TLS handler for one connection. The handler accepts any certificate, so the
+     * caller must check {@link #rejection} and verify that the peer has the cluster secret.
      */
     public SslHandler newHandler(boolean isServer) {
         if (context == null) {
@@ -79,7 +79,9 @@ public final class PeerTls {
     }
 
     /**
-     * Returns bytes that only the two ends of a session share, so that a proof cannot be relayed.
+     * Returns the channel binding of a TLS session, a value that only its two ends can derive. The
+     * authentication proof includes it, so that a man in the middle cannot relay the proof to
+     * another session.
      */
     public static byte[] channelBinding(SSLSession session) throws SSLException {
         return ((ExtendedSSLSession) session)

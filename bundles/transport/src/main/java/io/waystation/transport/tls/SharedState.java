@@ -18,18 +18,20 @@ import java.util.stream.Stream;
 /**
  * The cluster-wide TLS state. Nodes exchange their copies and {@link #merge} them.
  *
- * @param modeRevision orders the changes of the mode; 0 before the first change
+ * @param modeRevision a version number that increases with each change of the TLS mode; 0 before
+ *     the first change
  */
 record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
     private static final int FORMAT = 1;
 
     /**
-     * The cluster CA.
+     * The cluster's certificate authority (CA).
      *
-     * @param lineage an id that the CA shares with all CAs that replace it by rotation
-     * @param clusteredMs when a CA of this lineage was first used in a cluster; 0 until then
-     * @param isShared whether a second node has had a CA of this lineage
-     * @param revision orders changes within the lineage
+     * @param lineage the id of a series of CAs; a CA that replaces another by rotation keeps this
+     *     id
+     * @param clusteredMs when a CA of this series was first used in a cluster; 0 until then
+     * @param isShared whether a second node has had a CA of this series
+     * @param revision a version number that orders the changes within the series
      */
     record Authority(
             String lineage,
@@ -39,8 +41,8 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
             TlsIdentity current,
             @Nullable TlsIdentity next) {
         /**
-         * Orders CAs of different lineages by precedence. A new or wiped node creates its own CA
-         * before it contacts the cluster, and the cluster's CA must take precedence over it.
+         * Decides which of two unrelated CAs takes precedence. A new or wiped node creates its own
+         * CA before it contacts the cluster, and the cluster's CA must take precedence over it.
          */
         private static final Comparator<Authority> SENIORITY =
                 Comparator.comparing(Authority::isShared)
@@ -100,7 +102,10 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
                 new Authority(UUID.randomUUID().toString(), 0, false, 0, authority, null));
     }
 
-    /** Merges mode and CA separately, so that a change of one never reverts the other. */
+    /**
+     * Merges another node's TLS state with this one. The TLS mode and the CA are merged separately,
+     * so that a change of one never reverts the other.
+     */
     SharedState merge(SharedState other) {
         SharedState later =
                 Collections.max(
@@ -111,8 +116,9 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
     }
 
     /**
-     * Marks the state as used in a cluster. The mode revision is reset, so that a mode chosen on a
-     * standalone node does not override the cluster's.
+     * Returns a copy whose CA is marked as used in a cluster, unless it is marked already. The
+     * revision of the TLS mode is reset, so that a mode chosen on a standalone node does not
+     * override the cluster's mode.
      */
     SharedState clustered(long nowMs) {
         return authority.clusteredMs() > 0

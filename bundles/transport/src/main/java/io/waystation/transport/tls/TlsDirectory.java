@@ -56,7 +56,10 @@ final class TlsDirectory {
         directory = setup.directory();
     }
 
-    /** Reads the state, and repairs either of its two copies from the other. */
+    /**
+     * Reads the cluster-wide TLS state. It is stored in two files, and a damaged one is repaired
+     * from the other.
+     */
     @Nullable SharedState readState() {
         if (Files.notExists(directory.resolve(STATE))
                 && Files.notExists(directory.resolve(STATE_COPY))) {
@@ -78,8 +81,8 @@ final class TlsDirectory {
     }
 
     /**
-     * Reads the second copy of the state. If that fails too, the node must not start, because it
-     * would accept plaintext.
+     * Reads the backup copy of the TLS state, after the main file could not be read. If that fails
+     * too, the node must not start, because it would accept plaintext connections.
      */
     private SharedState readCopy(String problem) {
         String error = "Cannot read %s (%s)".formatted(directory.resolve(STATE), problem);
@@ -110,14 +113,16 @@ final class TlsDirectory {
     }
 
     TlsIdentity createAuthority() {
-        // Distinct names let clients distinguish the old and the new CA during a rotation.
+        // Give each CA a unique name, so that clients can distinguish the old and the new CA during
+        // a rotation.
         return issuer().authority(
                         "Waystation cluster CA " + UUID.randomUUID().toString().substring(0, 8),
                         AUTHORITY_DAYS);
     }
 
     /**
-     * Returns the node's identity, reissued if the CA or the host names changed or it expires soon.
+     * Returns this node's certificate and key. A new certificate is issued if the CA or the host
+     * names have changed, or if the current one expires soon.
      */
     TlsIdentity identity(TlsIdentity authority, Instant now) {
         TlsIdentity identity = issued;
@@ -154,7 +159,10 @@ final class TlsDirectory {
         }
     }
 
-    /** Replaces a file if its text differs; an empty text deletes it. */
+    /**
+     * Writes a file in the TLS directory, unless it already has the given text. An empty text
+     * deletes the file.
+     */
     void write(String name, String text) {
         try {
             if (text.isEmpty()) {

@@ -22,9 +22,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Sends this node's report and state to each peer when they change or the peer connects, and keeps
- * the last message of each peer. Listener methods run on the I/O thread, the others under the
- * service's lock.
+ * Exchanges TLS information with the peers. It sends this node's TLS status and its copy of the
+ * cluster-wide TLS state whenever they change or a peer connects, and keeps the last message of
+ * each peer. Listener methods run on the I/O thread; the others run under the lock of {@link
+ * TlsService}.
  */
 final class TlsExchange implements ChannelListener {
     private static final Logger LOG = LoggerFactory.getLogger(TlsExchange.class);
@@ -34,7 +35,7 @@ final class TlsExchange implements ChannelListener {
     private final Runnable wake;
     private final Map<NodeId, String> inbox = new ConcurrentHashMap<>();
 
-    /** The last text that was sent to each connected peer. */
+    /** The last encoded message that was sent to each connected peer. */
     private final Map<NodeId, AtomicReference<String>> sent = new ConcurrentHashMap<>();
 
     private final Map<NodeId, Message> latest = new HashMap<>();
@@ -73,7 +74,10 @@ final class TlsExchange implements ChannelListener {
         return sent.containsKey(peer);
     }
 
-    /** Decodes the received messages, and merges the states of all peers into the given state. */
+    /**
+     * Decodes the received messages, and merges each peer's copy of the cluster-wide TLS state into
+     * the given one.
+     */
     @Nullable SharedState mergeInto(@Nullable SharedState own) {
         inbox.keySet().forEach(peer -> decode(peer, Objects.requireNonNull(inbox.remove(peer))));
         latest.keySet().removeIf(peer -> !isConnected(peer) && !members.get().contains(peer));
@@ -101,7 +105,10 @@ final class TlsExchange implements ChannelListener {
         }
     }
 
-    /** Returns the peers' latest reports in a new, modifiable map, sorted by node id. */
+    /**
+     * Returns the latest TLS status report of each peer in a new, modifiable map, sorted by node
+     * id.
+     */
     Map<NodeId, NodeReport> reports() {
         Map<NodeId, NodeReport> reports = new TreeMap<>(Comparator.comparing(NodeId::value));
         latest.forEach((peer, message) -> reports.put(peer, message.report()));

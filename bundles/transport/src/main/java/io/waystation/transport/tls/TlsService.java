@@ -35,9 +35,9 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 
 /**
- * Derives the node's mode and certificate from its settings, the shared state and the reports of
- * other nodes. Loads no cryptography while TLS is unused. Thread-safe: changes hold this object's
- * lock, and readers use an immutable view.
+ * Derives this node's TLS mode and certificate from its settings, the cluster-wide TLS state and
+ * the status reports of other nodes. Loads no cryptography while TLS is unused. Thread-safe:
+ * changes hold this object's lock, and readers use an immutable view.
  */
 public final class TlsService implements NodeTls, AutoCloseable {
     /**
@@ -66,7 +66,8 @@ public final class TlsService implements NodeTls, AutoCloseable {
     private volatile String problem = "";
 
     /**
-     * Loads the files, and creates the CA and the node's certificate if they are needed.
+     * Loads the stored TLS state and the configured certificate files. Creates the CA and the
+     * node's certificate if they are needed.
      *
      * @throws WaystationException ({@code ERROR}) if a file is unusable
      */
@@ -78,7 +79,10 @@ public final class TlsService implements NodeTls, AutoCloseable {
         apply(directory.readState());
     }
 
-    /** Starts the exchange with other nodes, and the polling of files and expiry. */
+    /**
+     * Starts exchanging TLS state with the other nodes, and polling for changed certificate files
+     * and expiring certificates.
+     */
     public void start(NodeTransport transport, ClusterFeatures features) {
         admin = new ClusterTls(this, transport, features, exchange, clock);
         exchange.open(transport);
@@ -112,7 +116,10 @@ public final class TlsService implements NodeTls, AutoCloseable {
         exchange.announce(ownReport(), view.state());
     }
 
-    /** Applies an operator's change, creating the state first if there is none. */
+    /**
+     * Applies an operator's change to the cluster-wide TLS state, which is created first if it does
+     * not exist.
+     */
     synchronized void change(UnaryOperator<SharedState> change) {
         SharedState state = exchange.mergeInto(view.state());
         apply(change.apply(state == null ? SharedState.initial(createAuthority()) : state));
@@ -139,8 +146,8 @@ public final class TlsService implements NodeTls, AutoCloseable {
     }
 
     /**
-     * Returns the effective mode. It is at least permissive if any peer's settings require TLS, so
-     * that this peer can reach this node's ports.
+     * Returns this node's effective TLS mode. It is at least permissive if any peer's settings
+     * require TLS, so that such a peer can reach this node's ports.
      */
     private TlsPolicy mode(@Nullable SharedState state, Collection<NodeReport> others) {
         TlsPolicy mode = state == null ? setup.minimum() : setup.minimum().atLeast(state.mode());

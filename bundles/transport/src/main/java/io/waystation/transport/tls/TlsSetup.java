@@ -13,11 +13,14 @@ import java.util.function.Supplier;
 /**
  * The TLS settings of one node.
  *
- * @param directory where the service stores its files; created when TLS is first enabled
- * @param minimum {@code tls.mode}: the node is never less strict than this
- * @param certificate the operator's identity for this node; null to use the cluster CA
- * @param trust {@code tls.trust}, or null
- * @param hosts the names for a certificate from the cluster CA; called only when one is needed
+ * @param directory where the TLS service stores its files; created when TLS is first enabled
+ * @param minimum the {@code tls.mode} setting, which is the least strict TLS mode that the node
+ *     uses
+ * @param certificate the certificate and key that the operator configured for this node; null to
+ *     use a certificate from the cluster CA
+ * @param trust the {@code tls.trust} setting (trusted CA certificates), or null
+ * @param hosts supplies the host names for a certificate from the cluster CA; called only when one
+ *     is needed
  */
 public record TlsSetup(
         NodeId node,

@@ -43,8 +43,9 @@ record TlsSnapshot(
     }
 
     /**
-     * Returns the certificates that this node trusts as a client. Certificates that nodes have
-     * reported are valid for any host name.
+     * Returns the certificates that this node trusts as a TLS client: the CAs, and the server
+     * certificates that the cluster's nodes have reported. The latter are accepted for any host
+     * name.
      */
     List<X509Certificate> trusted() {
         return Stream.concat(

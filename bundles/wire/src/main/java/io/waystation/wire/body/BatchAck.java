@@ -62,7 +62,7 @@ public final class BatchAck {
         }
     }
 
-    /** Reads the body. */
+    /** Decodes the request body of BATCH_ACK_MESSAGE. */
     public static List<BatchAck> decode(byte[] body) {
         return JsonReader.object(body).objects("acks", BatchAck::new);
     }
@@ -89,12 +89,18 @@ public final class BatchAck {
         return consumerGroup;
     }
 
-    /** Returns the topic that was popped, even if the messages came from its retry topic. */
+    /**
+     * Returns the topic that the POP request named, even if the messages came from the consumer
+     * group's retry topic.
+     */
     public String topic() {
         return topic;
     }
 
-    /** Returns the marker that identifies a retry topic; see {@link PopCheck#retryMark}. */
+    /**
+     * Returns the marker that shows whether the messages came from the topic itself or from a retry
+     * topic; see {@link PopCheck#retryMark}.
+     */
     public String retryMark() {
         return retryMark;
     }

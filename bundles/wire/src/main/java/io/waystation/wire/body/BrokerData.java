@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A broker group in a route: its addresses by broker id, 0 = master. */
+/**
+ * A broker group in a topic route, with the addresses of its brokers by broker id. Id 0 is the
+ * master.
+ */
 public final class BrokerData {
 
     static final String ADDRESSES = "brokerAddrs";

@@ -13,7 +13,7 @@ public final class CheckClientConfig {
         this.subscription = subscription;
     }
 
-    /** Reads the body. */
+    /** Decodes the request body of CHECK_CLIENT_CONFIG. */
     public static CheckClientConfig decode(byte[] body) {
         JsonObject in = JsonReader.object(body);
         JsonObject subscription = in.object("subscriptionData");

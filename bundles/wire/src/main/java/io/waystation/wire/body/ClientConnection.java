@@ -82,8 +82,10 @@ public final class ClientConnection {
     }
 
     /**
-     * Encodes the response body of GET_CONSUMER_CONNECTION_LIST. The group data may come from any
-     * member.
+     * Encodes the response body of GET_CONSUMER_CONNECTION_LIST.
+     *
+     * @param group the consumer group's settings and subscriptions, as reported by any one of its
+     *     members
      */
     public static byte[] encodeConsumers(List<ClientConnection> connections, ConsumerData group) {
         List<ClientConnection> copy = new ArrayList<>(connections);

@@ -23,7 +23,7 @@ public final class ClusterInfo {
         this.brokers = Collections.unmodifiableMap(byName);
     }
 
-    /** Reads the body. */
+    /** Decodes the response body of GET_BROKER_CLUSTER_INFO. */
     public static ClusterInfo decode(byte[] body) {
         Map<String, BrokerData> table =
                 JsonReader.object(body).map("brokerAddrTable", BrokerData::decode);

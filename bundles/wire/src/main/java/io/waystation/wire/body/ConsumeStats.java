@@ -17,7 +17,7 @@ public final class ConsumeStats {
         this.queues = Collections.unmodifiableMap(new LinkedHashMap<>(queues));
     }
 
-    /** Reads the body. */
+    /** Decodes the response body of GET_CONSUME_STATS. */
     public static ConsumeStats decode(byte[] body) {
         JsonObject in = JsonReader.object(body);
         return new ConsumeStats(

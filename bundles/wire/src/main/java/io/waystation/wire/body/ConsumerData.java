@@ -73,17 +73,22 @@ public final class ConsumerData {
         return groupName;
     }
 
-    /** Returns CONSUME_ACTIVELY (pull), CONSUME_PASSIVELY (push) or CONSUME_POP. */
+    /**
+     * Returns the consumer type: CONSUME_ACTIVELY (pull), CONSUME_PASSIVELY (push) or CONSUME_POP.
+     */
     public String consumeType() {
         return consumeType;
     }
 
-    /** Returns CLUSTERING or BROADCASTING. */
+    /** Returns the consumer group's message model, CLUSTERING or BROADCASTING. */
     public String messageModel() {
         return messageModel;
     }
 
-    /** Returns CONSUME_FROM_LAST_OFFSET, CONSUME_FROM_FIRST_OFFSET or CONSUME_FROM_TIMESTAMP. */
+    /**
+     * Returns where the group starts consuming if it has no committed offset:
+     * CONSUME_FROM_LAST_OFFSET, CONSUME_FROM_FIRST_OFFSET or CONSUME_FROM_TIMESTAMP.
+     */
     public String consumeFromWhere() {
         return consumeFromWhere;
     }

@@ -31,7 +31,7 @@ public final class HeartbeatData {
         this(clientId, producerGroups, consumers, 0, false);
     }
 
-    /** Reads the body. */
+    /** Decodes the request body of HEART_BEAT. */
     public static HeartbeatData decode(byte[] body) {
         JsonObject in = JsonReader.object(body);
         return new HeartbeatData(
@@ -67,7 +67,10 @@ public final class HeartbeatData {
         return consumers;
     }
 
-    /** Returns the fingerprint of a version 2 heartbeat, or 0 for an earlier version. */
+    /**
+     * Returns the fingerprint with which a version 2 heartbeat identifies its subscriptions, or 0
+     * for an earlier heartbeat version.
+     */
     public int fingerprint() {
         return fingerprint;
     }

@@ -26,7 +26,7 @@ public final class LockBatchRequest {
         this.queues = Collections.unmodifiableSet(new LinkedHashSet<>(queues));
     }
 
-    /** Reads the body. */
+    /** Decodes the request body of LOCK_BATCH_MQ or UNLOCK_BATCH_MQ. */
     public static LockBatchRequest decode(byte[] body) {
         JsonObject in = JsonReader.object(body);
         return new LockBatchRequest(

@@ -15,7 +15,7 @@ public final class LockBatchResponse {
         this.locked = Collections.unmodifiableSet(new LinkedHashSet<>(locked));
     }
 
-    /** Reads the body. */
+    /** Decodes the response body of LOCK_BATCH_MQ. */
     public static LockBatchResponse decode(byte[] body) {
         return new LockBatchResponse(
                 new LinkedHashSet<>(JsonReader.object(body).objects(FIELD, MessageQueue::decode)));

@@ -18,7 +18,7 @@ public final class MessageRequestMode {
         popShareQueueNum = in.intValue("popShareQueueNum", 0);
     }
 
-    /** Reads the body. */
+    /** Decodes the request body of SET_MESSAGE_REQUEST_MODE. */
     public static MessageRequestMode decode(byte[] body) {
         return new MessageRequestMode(JsonReader.object(body));
     }
@@ -31,7 +31,7 @@ public final class MessageRequestMode {
         return consumerGroup;
     }
 
-    /** Returns PULL or POP. */
+    /** Returns the consumption mode, PULL or POP. */
     public String mode() {
         return mode;
     }

@@ -20,7 +20,7 @@ public final class QueryAssignmentRequest {
         messageModel = in.text("messageModel", "CLUSTERING");
     }
 
-    /** Reads the body. */
+    /** Decodes the request body of QUERY_ASSIGNMENT. */
     public static QueryAssignmentRequest decode(byte[] body) {
         return new QueryAssignmentRequest(JsonReader.object(body));
     }
@@ -42,7 +42,7 @@ public final class QueryAssignmentRequest {
         return strategyName;
     }
 
-    /** Returns CLUSTERING or BROADCASTING. */
+    /** Returns the consumer group's message model, CLUSTERING or BROADCASTING. */
     public String messageModel() {
         return messageModel;
     }

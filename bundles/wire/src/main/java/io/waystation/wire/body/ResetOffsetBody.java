@@ -18,7 +18,7 @@ public final class ResetOffsetBody {
         this.offsets = Collections.unmodifiableMap(new LinkedHashMap<>(offsets));
     }
 
-    /** Reads the body. */
+    /** Decodes a JSON body that maps queues to their new offsets. */
     public static ResetOffsetBody decode(byte[] body) {
         return new ResetOffsetBody(
                 JsonReader.object(body).queueMap(FIELD, value -> JsonObject.toLong(value, FIELD)));
@@ -29,7 +29,10 @@ public final class ResetOffsetBody {
                 out -> out.queueMap(FIELD, offsets, (value, in) -> in.number(value)));
     }
 
-    /** Returns the form that the C++ client reads: standard JSON with a list of queues. */
+    /**
+     * Encodes the offsets in the format that the C++ client reads: standard JSON with a list of
+     * queues.
+     */
     public byte[] encodeAsList() {
         return JsonWriter.object(
                 out -> out.objects(FIELD, offsets.entrySet(), ResetOffsetBody::write));

@@ -32,7 +32,8 @@ public final class SubscriptionData {
             long version) {
         this.topic = topic;
         this.expression = expression;
-        // The Go client leaves the type empty by default.
+        // Default to a tag filter, because the Go client leaves the expression type empty by
+        // default.
         this.expressionType = expressionType.isEmpty() ? TAG : expressionType;
         this.tags = Collections.unmodifiableList(tags);
         this.tagHashes = Collections.unmodifiableList(tagHashes);
@@ -117,7 +118,7 @@ public final class SubscriptionData {
         return expression;
     }
 
-    /** Returns TAG or SQL92. */
+    /** Returns the type of the filter expression, TAG or SQL92. */
     public String expressionType() {
         return expressionType;
     }
@@ -131,7 +132,10 @@ public final class SubscriptionData {
         return tagHashes;
     }
 
-    /** Returns the version, which the client increases with each change. */
+    /**
+     * Returns the subscription's version, which the client increases each time it changes the
+     * subscription.
+     */
     public long version() {
         return version;
     }

@@ -16,7 +16,7 @@ public final class TextTable {
         return JsonWriter.object(out -> out.textMap("table", copy));
     }
 
-    /** Reads the body; a null value is left out. */
+    /** Decodes the string map from a JSON body. Entries with a null value are omitted. */
     public static Map<String, String> decode(byte[] body) {
         return JsonReader.object(body).textMap("table");
     }

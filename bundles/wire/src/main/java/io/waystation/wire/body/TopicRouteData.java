@@ -23,7 +23,7 @@ public final class TopicRouteData {
         this.orderTopicConf = orderTopicConf;
     }
 
-    /** Reads the body. */
+    /** Decodes the response body of GET_ROUTEINFO_BY_TOPIC. */
     public static TopicRouteData decode(byte[] body) {
         JsonObject in = JsonReader.object(body);
         return new TopicRouteData(

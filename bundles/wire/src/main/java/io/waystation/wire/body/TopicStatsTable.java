@@ -23,7 +23,7 @@ public final class TopicStatsTable {
         this.queues = Collections.unmodifiableMap(new LinkedHashMap<>(queues));
     }
 
-    /** Reads the body. */
+    /** Decodes the response body of GET_TOPIC_STATS_INFO. */
     public static TopicStatsTable decode(byte[] body) {
         JsonObject in = JsonReader.object(body);
         return new TopicStatsTable(

@@ -2,7 +2,10 @@ package io.waystation.wire.header;
 
 import io.waystation.wire.RemotingCommand;
 
-/** Header of ACK_MESSAGE and, with an invisible time, CHANGE_MESSAGE_INVISIBLETIME. */
+/**
+ * The header of ACK_MESSAGE and of CHANGE_MESSAGE_INVISIBLETIME. The latter also carries the
+ * message's new invisibility period.
+ */
 public final class AckRequestHeader {
 
     private final String consumerGroup;
@@ -39,7 +42,7 @@ public final class AckRequestHeader {
         return queueId;
     }
 
-    /** Returns the message's receipt, its POP_CK property. */
+    /** Returns the receipt handle of the message, which is the value of its POP_CK property. */
     public String receipt() {
         return receipt;
     }
@@ -54,8 +57,8 @@ public final class AckRequestHeader {
     }
 
     /**
-     * Returns whether the next delivery is exempt from the attempt count. Only newer clients set
-     * this field.
+     * Returns whether the message's next delivery must not count as a delivery attempt. Only newer
+     * clients set this field.
      */
     public boolean suspend() {
         return suspend;

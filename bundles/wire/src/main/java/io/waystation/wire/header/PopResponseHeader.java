@@ -41,7 +41,10 @@ public final class PopResponseHeader {
         return new PopResponseHeader(response);
     }
 
-    /** Adds the fields that both responses have. */
+    /**
+     * Adds the header fields that the responses to POP_MESSAGE and CHANGE_MESSAGE_INVISIBLETIME
+     * have in common.
+     */
     public static RemotingCommand write(
             RemotingCommand response, long popTimeMs, long invisibleMs, int reviveQueue) {
         return response.add(POP_TIME, popTimeMs)
@@ -58,9 +61,10 @@ public final class PopResponseHeader {
     }
 
     /**
-     * Adds the offsets of the messages in the body.
+     * Adds the queue offsets of the messages that the response body contains.
      *
-     * @param attempts the previous delivery counts in ordered POP; otherwise null
+     * @param attempts for an ordered POP, the encoded number of previous deliveries of each
+     *     message; otherwise null
      */
     public static RemotingCommand writeOffsets(
             RemotingCommand response, List<Offsets> queues, @Nullable String attempts) {
@@ -83,7 +87,10 @@ public final class PopResponseHeader {
                 .addIfPresent(ATTEMPTS, attempts);
     }
 
-    /** The ascending offsets of one queue's messages in the body. There is at least one. */
+    /**
+     * The offsets, in ascending order, of the messages from one queue in a POP response. The list
+     * is never empty.
+     */
     public static final class Offsets {
         private final String retryMark;
         private final int queueId;
@@ -142,7 +149,10 @@ public final class PopResponseHeader {
         return offsets;
     }
 
-    /** Returns the encoded previous delivery counts in ordered POP, or null. */
+    /**
+     * Returns the encoded number of previous deliveries of each message in an ordered POP response,
+     * or null.
+     */
     public @Nullable String attempts() {
         return attempts;
     }

@@ -98,7 +98,7 @@ public final class PullRequestHeader {
         return subVersion;
     }
 
-    /** Returns TAG or SQL92. */
+    /** Returns the type of the filter expression, TAG or SQL92. */
     public String expressionType() {
         return expressionType;
     }

@@ -27,8 +27,8 @@ public final class PullResponseHeader {
     }
 
     /**
-     * Adds the fields to a response. Clients require all of them for response codes 0, 19, 20 and
-     * 21.
+     * Adds the header fields to a pull response. Clients require all of them if the response code
+     * is SUCCESS, PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY or PULL_OFFSET_MOVED.
      *
      * @param suggestedBrokerId the broker id for the next pull; 0 is the master
      */

@@ -35,8 +35,8 @@ public final class SearchOffsetRequestHeader {
     }
 
     /**
-     * Returns LOWER for the first message at or after the time, or UPPER for the last message at or
-     * before it.
+     * Returns which message to find: LOWER for the first one stored at or after the timestamp, or
+     * UPPER for the last one stored at or before it.
      */
     public String boundaryType() {
         return boundaryType;

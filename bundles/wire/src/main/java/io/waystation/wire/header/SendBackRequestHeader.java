@@ -35,7 +35,10 @@ public final class SendBackRequestHeader {
         return group;
     }
 
-    /** Returns the delay level. A negative level sends the message to the dead-letter queue. */
+    /**
+     * Returns the delay level, which selects the delay before the message is redelivered. A
+     * negative level sends the message to the dead-letter queue.
+     */
     public int delayLevel() {
         return delayLevel;
     }

@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
 public final class SendRequestHeader {
 
     /**
-     * The remark that marks a send as master-only. Any other replica refuses the send instead of
-     * forwarding it.
+     * The value of a request's remark field that marks a send as master-only. A replica that is not
+     * the master rejects such a send instead of forwarding it.
      */
     public static final String FOR_MASTER = "for the master";
 
@@ -63,7 +63,7 @@ public final class SendRequestHeader {
         brokerName = shortName == null ? in.optionalText("bname") : shortName;
     }
 
-    /** Reads the header of any of the five requests. */
+    /** Decodes the header of a send request, with either full or one-letter field names. */
     public static SendRequestHeader decode(RemotingCommand request) {
         return new SendRequestHeader(request, names(request));
     }

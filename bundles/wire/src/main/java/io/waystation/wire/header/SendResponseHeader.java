@@ -34,11 +34,12 @@ public final class SendResponseHeader {
     }
 
     /**
-     * Adds the fields to a response.
+     * Adds the header fields to a send response.
      *
-     * @param messageId the offset message id; for a batch, all ids separated by commas
-     * @param queueOffset the message's offset; for a batch, the first message's
-     * @param transactionId the message's UNIQ_KEY
+     * @param messageId the broker-assigned (offset) message id; for a batch, all ids separated by
+     *     commas
+     * @param queueOffset the message's queue offset; for a batch, that of the first message
+     * @param transactionId the producer-assigned message id (the UNIQ_KEY property)
      */
     public static RemotingCommand write(
             RemotingCommand response,

@@ -8,13 +8,14 @@ package io.waystation.wire.header;
 public final class SettingsVersion {
 
     /**
-     * The request field with the version that the client has, or a negative number if it has none.
+     * The request field that holds the version of the client's cached settings, or a negative
+     * number if it has none.
      */
     public static final String KNOWN = "knownVersion";
 
     /**
-     * The response field with the current version. The response has no body if the client's version
-     * is current.
+     * The response field that holds the current version of the settings. The response has no body
+     * if the client already has this version.
      */
     public static final String NOW = "settingsVersion";
 

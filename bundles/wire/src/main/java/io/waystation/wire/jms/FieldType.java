@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The encoding of a field's value. A decoder consumes its whole buffer. */
+/**
+ * Defines how the value of a JMS protocol field is encoded and decoded. A decoder consumes all
+ * bytes of the buffer that it is given.
+ */
 final class FieldType<T> {
     static final FieldType<Boolean> FLAG =
             new FieldType<>(value -> new byte[] {(byte) (value ? 1 : 0)}, in -> in.get() != 0);

@@ -57,9 +57,9 @@ public enum JmsCommand {
 
     /**
      * Republishes one quarantined message, unless it has been republished already. The argument
-     * {@code tail} identifies the quarantined log tail, and {@code CURSOR} is the message's index
-     * in it. The optional field {@code MESSAGES} holds the message's envelope. The response field
-     * {@code COUNT} is the index of the next message to republish.
+     * {@code tail} identifies a truncated log tail that was moved to the quarantine, and {@code
+     * CURSOR} is the message's index in it. The optional field {@code MESSAGES} holds the message's
+     * envelope. The response field {@code COUNT} is the index of the next message to republish.
      *
      * <p>A large body is uploaded first, in separate requests. Each has a full chunk in {@code
      * BODY} and the chunk's offset in {@code COUNT}. The envelope then has a {@code BODY_LENGTH}.

@@ -62,10 +62,10 @@ public final class JmsField<T> {
     /** A {@link JmsBodyType}; {@code NONE} if absent. */
     public static final JmsField<Integer> BODY_TYPE = define(13, "BODY_TYPE", FieldType.INT);
 
-    /** A body or chunk; absent for a null body. */
+    /** The message body, or one chunk of a large body. Absent if the body is null. */
     public static final JmsField<byte[]> BODY = define(14, "BODY", FieldType.BYTES);
 
-    /** The client-assigned number of the upload that holds a body sent in chunks. */
+    /** The client-assigned id of a chunked upload, which transfers a large message body. */
     public static final JmsField<Long> UPLOAD = define(15, "UPLOAD", FieldType.LONG);
 
     /** The total size of a chunked body in bytes. */
@@ -77,14 +77,14 @@ public final class JmsField<T> {
     public static final JmsField<String> CONNECTION = define(32, "CONNECTION", FieldType.TEXT);
 
     /**
-     * A counter that increases with every {@code CONNECT} of a connection, and fences its older
-     * sockets.
+     * The number of the connection attempt. It increases with every {@code CONNECT}, so that the
+     * broker can reject requests from the connection's older sockets.
      */
     public static final JmsField<Long> ATTEMPT = define(33, "ATTEMPT", FieldType.LONG);
 
     /**
-     * The connection's epoch, which starts at 1 and increases whenever the connection loses its
-     * resources.
+     * The connection's epoch. It starts at 1, and increases whenever the broker loses or discards
+     * the connection's state, such as its consumers and temporary destinations.
      */
     public static final JmsField<Long> EPOCH = define(34, "EPOCH", FieldType.LONG);
 
@@ -100,25 +100,28 @@ public final class JmsField<T> {
     /** The client-assigned number of a transaction whose messages are staged on the broker. */
     public static final JmsField<Long> TRANSACTION = define(38, "TRANSACTION", FieldType.LONG);
 
-    /** An encoded envelope. */
+    /** One encoded message envelope (headers, properties and body). */
     public static final JmsField<byte[]> MESSAGE = define(39, "MESSAGE", FieldType.BYTES);
 
-    /** Encoded envelopes. */
+    /** A list of encoded message envelopes. */
     public static final JmsField<List<byte[]>> MESSAGES =
             define(40, "MESSAGES", FieldType.BYTES_LIST);
 
-    /** Nested records, which cannot have items themselves. */
+    /**
+     * A list of nested field sets, such as one per delivered message. They cannot contain this
+     * field themselves.
+     */
     public static final JmsField<List<JmsFields>> ITEMS = define(41, "ITEMS", FieldType.RECORDS);
 
     /** Identifies one delivery attempt. Positive and increasing, also across failovers. */
     public static final JmsField<Long> DELIVERY_ID = define(42, "DELIVERY_ID", FieldType.LONG);
 
-    /** Delivery ids. */
+    /** The ids of the deliveries that a request acknowledges, commits or rolls back. */
     public static final JmsField<long[]> DELIVERY_IDS = define(43, "DELIVERY_IDS", FieldType.LONGS);
 
     /**
-     * The highest delivery id that the client keeps. The broker requeues later deliveries. Absent
-     * or 0 if the client keeps none.
+     * The id of the last delivery that the client keeps for processing. The broker requeues all
+     * later deliveries. Absent or 0 if the client keeps none.
      */
     public static final JmsField<Long> LAST_DELIVERY = define(44, "LAST_DELIVERY", FieldType.LONG);
 
@@ -141,19 +144,25 @@ public final class JmsField<T> {
     /** True if the subscription skips messages from its own connection or client id. */
     public static final JmsField<Boolean> NO_LOCAL = define(50, "NO_LOCAL", FieldType.FLAG);
 
-    /** A number of messages. */
+    /**
+     * A number of messages, such as a flow-control credit or a page size. Its meaning depends on
+     * the operation.
+     */
     public static final JmsField<Integer> COUNT = define(51, "COUNT", FieldType.INT);
 
-    /** A number of bytes. */
+    /** A number of bytes, such as a consumer's flow-control credit. */
     public static final JmsField<Long> BYTES = define(52, "BYTES", FieldType.LONG);
 
-    /** True to withdraw the consumer's unused credit. */
+    /**
+     * True if the broker must cancel the consumer's remaining flow-control credit after delivering
+     * the available messages.
+     */
     public static final JmsField<Boolean> DRAIN = define(53, "DRAIN", FieldType.FLAG);
 
     /** An opaque position in a queue or list. */
     public static final JmsField<Long> CURSOR = define(54, "CURSOR", FieldType.LONG);
 
-    /** The index of a chunk, from 0. */
+    /** The zero-based index of a chunk of a large message body. */
     public static final JmsField<Integer> INDEX = define(55, "INDEX", FieldType.INT);
 
     /** An Xid: int32 format id, int8 length of the global id, global id, branch qualifier. */

@@ -71,7 +71,8 @@ public final class JmsFields {
     }
 
     /** Returns a field's value, or null if it is absent. */
-    @SuppressWarnings("unchecked") // A value is only ever stored under a field of its type.
+    @SuppressWarnings("unchecked") // The cast is safe, because a value is only ever stored under a
+    // field of its own type.
     public <T> @Nullable T find(JmsField<T> field) {
         int index = fields.indexOf(field);
         return index < 0 ? null : (T) values.get(index);

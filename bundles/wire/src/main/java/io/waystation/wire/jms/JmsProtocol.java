@@ -20,7 +20,10 @@ public final class JmsProtocol {
     /** Maximum length of a message selector. */
     public static final int SELECTOR_CHARS_MAX = 8192;
 
-    /** Maximum size of a chunk, and of a body inside an envelope. */
+    /**
+     * Maximum size of one chunk of a large message body. It is also the maximum size of a body that
+     * is sent inside its envelope.
+     */
     public static final int CHUNK_BYTES_MAX = 1 << 20;
 
     /** Maximum size of a body sent in chunks. */
@@ -59,7 +62,10 @@ public final class JmsProtocol {
     /** How long a client has to reconnect after a new master takes over. */
     public static final long FAILOVER_GRACE_MS = 15_000;
 
-    /** How long the broker retains the request outcomes of a lost connection for deduplication. */
+    /**
+     * How long the broker retains the results of a lost connection's requests, so that it can
+     * deduplicate retries.
+     */
     public static final long OUTCOME_RETENTION_MS = 24 * 3_600_000L;
 
     private JmsProtocol() {}

@@ -34,7 +34,7 @@ public final class JmsValues {
         return encodeList(values);
     }
 
-    /** Returns a mutable map in encoding order. */
+    /** Decodes a map of typed values. The result is mutable and keeps the encoded order. */
     public static Map<String, @Nullable Object> decodeMap(byte[] bytes) {
         List<@Nullable Object> values = decodeList(bytes);
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
@@ -60,7 +60,7 @@ public final class JmsValues {
         }
     }
 
-    /** Returns a mutable list. */
+    /** Decodes a list of typed values. The result is mutable. */
     public static List<@Nullable Object> decodeList(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         List<@Nullable Object> values = new ArrayList<>();

@@ -7,7 +7,10 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** An IP address and port as messages carry them: 4 or 16 bytes, then an int32. */
+/**
+ * An IP address and port in the stored-message format: 4 or 16 address bytes, followed by the port
+ * as an int32.
+ */
 public final class HostAddress {
 
     static final int V4_BYTES = 8;

@@ -1,9 +1,9 @@
 package io.waystation.wire.message;
 
 /**
- * The field offsets of a stored message. Offsets up to the born host (the producer's address) are
- * relative to the start of the message. Later ones are not, because the length of a host address
- * varies.
+ * The byte offsets of the fields of a stored message. The offsets up to the born host (the
+ * producer's address) are relative to the start of the message. Later fields have no fixed position
+ * in the message, because IPv4 and IPv6 addresses differ in length.
  */
 final class Layout {
 
@@ -25,8 +25,8 @@ final class Layout {
     static final int BORN_HOST = 48;
 
     /**
-     * The offset of the retry count. This offset and the next three are relative to the end of the
-     * store host.
+     * The byte offset of the retry count. This offset and the next three are relative to the end of
+     * the store host field (the broker's address).
      */
     static final int RECONSUME_TIMES = 0;
 

@@ -123,7 +123,10 @@ public final class MessageWriter {
         return this;
     }
 
-    /** Sets the body as it is sent. The buffer's position and limit are not changed. */
+    /**
+     * Sets the message body, in the form in which it is sent over the network. The buffer's
+     * position and limit are not changed.
+     */
     public MessageWriter body(ByteBuffer bytes) {
         body = bytes;
         return this;

@@ -25,14 +25,14 @@ public final class Names {
     public static final int GROUP_CHARS_MAX = 120;
 
     /**
-     * The enforced limit on group names. RocketMQ's current clients allow only {@link
-     * #GROUP_CHARS_MAX}.
+     * The maximum length of a group name that the broker accepts. RocketMQ's current clients allow
+     * only {@link #GROUP_CHARS_MAX}.
      */
     public static final int LONG_GROUP_CHARS_MAX = 255;
 
     /**
-     * The limit on retry and dead-letter topic names, which allows for groups of {@link
-     * #LONG_GROUP_CHARS_MAX} characters.
+     * The maximum length of a retry or dead-letter topic name. Such a name contains a group name of
+     * up to {@link #LONG_GROUP_CHARS_MAX} characters.
      */
     public static final int LONG_DERIVED_TOPIC_CHARS_MAX = 390;
 
@@ -77,8 +77,8 @@ public final class Names {
     }
 
     /**
-     * Returns whether only brokers may write to a topic. The trace and reply topics are not system
-     * topics.
+     * Returns whether a topic is a system topic, to which only brokers may write. The trace and
+     * reply topics are not system topics.
      */
     public static boolean isSystemTopic(String name) {
         switch (name) {

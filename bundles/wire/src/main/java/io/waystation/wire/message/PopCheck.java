@@ -9,13 +9,21 @@ import java.util.List;
  */
 public final class PopCheck {
 
-    /** The {@link #reviveQueue} value of a message from an ordered POP. */
+    /**
+     * The value of {@link #reviveQueue} that marks a message as received by an ordered POP request.
+     */
     public static final int ORDERED_QUEUE = 999;
 
-    /** The {@link #retryMark} of a message from the topic itself. */
+    /**
+     * The {@link #retryMark} of a message that was read from the requested topic, not from a retry
+     * topic.
+     */
     public static final String NORMAL = "0";
 
-    /** The {@link #retryMark} of a message from the group's retry topic for that topic. */
+    /**
+     * The {@link #retryMark} of a message that was read from a POP retry topic. There is one such
+     * topic for each combination of consumer group and original topic.
+     */
     public static final String RETRY = "1";
 
     /** The {@link #retryMark} of a message from a retry topic with RocketMQ's newer name format. */
@@ -57,7 +65,8 @@ public final class PopCheck {
             from = at + 1;
         }
         parts.add(text.substring(from));
-        // Allow one extra part, because RocketMQ's proxy appends the message's position.
+        // Allow one extra field in the receipt handle, because RocketMQ's proxy appends the
+        // message's position.
         if (parts.size() != PARTS && parts.size() != PARTS + 1) {
             throw new MessageFormatException("a receipt of " + parts.size() + " parts");
         }
@@ -102,10 +111,10 @@ public final class PopCheck {
     }
 
     /**
-     * Returns the receipt of another message from the same queue and POP response.
+     * Returns the receipt handle of another message from the same queue and POP response.
      *
-     * @param start the queue's lowest offset in that response
-     * @param at the message's offset
+     * @param start the lowest offset that the response contains from this queue
+     * @param at the message's queue offset
      */
     public PopCheck at(long start, long at) {
         return new PopCheck(this, start, at);
@@ -139,19 +148,25 @@ public final class PopCheck {
         return invisibleMs;
     }
 
-    /** Returns {@link #ORDERED_QUEUE} for an ordered POP. Other values have no meaning. */
+    /**
+     * Returns the receipt's revive queue id, a field of RocketMQ's format. It is {@link
+     * #ORDERED_QUEUE} for an ordered POP; other values have no meaning in Waystation.
+     */
     public int reviveQueue() {
         return reviveQueue;
     }
 
-    /** Returns {@link #NORMAL}, {@link #RETRY} or a marker of a later protocol version. */
+    /**
+     * Returns the marker that shows whether the message was read from a retry topic: {@link
+     * #NORMAL}, {@link #RETRY} or a marker of a later protocol version.
+     */
     public String retryMark() {
         return retryMark;
     }
 
     /**
-     * Returns the topic that stores the message: the popped topic itself, or the group's retry
-     * topic for it.
+     * Returns the topic that stores the message. This is either the topic that the POP request
+     * named, or the consumer group's retry topic for {@code poppedTopic}.
      */
     public String topic(String consumerGroup, String poppedTopic) {
         switch (retryMark) {
@@ -172,7 +187,10 @@ public final class PopCheck {
         return queueId;
     }
 
-    /** Returns the lowest offset of the message's queue in the same POP response. */
+    /**
+     * Returns the lowest offset among the messages that the same POP response contained from this
+     * message's queue.
+     */
     public long startOffset() {
         return startOffset;
     }

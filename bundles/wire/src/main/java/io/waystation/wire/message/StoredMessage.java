@@ -236,7 +236,7 @@ public final class StoredMessage {
         buffer.putLong(at + Layout.BORN_HOST + born, storeTimeMs);
     }
 
-    /** Sets the queue of an encoded message. */
+    /** Overwrites the queue id of an encoded message in place. */
     public static void stampQueue(ByteBuffer buffer, int at, int queueId) {
         buffer.putInt(at + Layout.QUEUE_ID, queueId);
     }

@@ -16,10 +16,10 @@ public final class SysFlag {
     public static final int TRANSACTION_COMMIT = 0x8;
     public static final int TRANSACTION_ROLLBACK = 0xc;
 
-    /** The born host is an IPv6 address. */
+    /** The born host (the producer's address) is an IPv6 address. */
     public static final int BORN_HOST_V6 = 0x10;
 
-    /** The store host is an IPv6 address. */
+    /** The store host (the broker's address) is an IPv6 address. */
     public static final int STORE_HOST_V6 = 0x20;
 
     public static final int NEED_UNWRAP = 0x40;

@@ -44,8 +44,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     private static final int REMARK_CHARS_MAX = 256;
 
     /**
-     * A bit in the mask of reasons for pausing reads; this one is set while the peer reads too
-     * slowly. Reading resumes when no bit is set.
+     * The bit in the pause mask that is set while the peer reads responses too slowly. Each bit is
+     * one reason to pause reading from the socket, and reading resumes when no bit is set.
      */
     private static final int PEER_IS_SLOW = 1;
 
@@ -120,8 +120,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         } finally {
             in.release();
             if (closed) {
-                // One of these frames may have closed the connection and left a partial frame
-                // buffered.
+                // A request handler may have closed the connection during this read. Release any
+                // partial frame that the decoder has buffered since.
                 frameDecoder.release();
             }
         }
@@ -363,7 +363,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
     }
 
     private void checkBacklog() {
-        // A closed channel reports an unlimited backlog, so check only open ones.
+        // Check the unsent backlog only on an open channel, because Netty reports an unlimited
+        // backlog for a closed one.
         if (channel.isOpen()
                 && !channel.isWritable()
                 && channel.bytesBeforeWritable() > options.writeLimitBytes()) {
@@ -386,7 +387,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         channel.config().setAutoRead(pauses == 0);
     }
 
-    /** Pauses reading for lack of memory, or resumes it. */
+    /** Pauses reading from the socket while buffer memory is exhausted, or resumes it. */
     void throttle(boolean on) {
         if (on) {
             watchdog.throttled();

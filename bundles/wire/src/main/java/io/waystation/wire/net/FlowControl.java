@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class FlowControl {
-    /** The unsent bytes at which a connection stops building large responses. */
+    /** The number of unsent bytes at which a connection stops building large responses. */
     private static final int WINDOW_BYTES = 1 << 20;
 
     /**
@@ -72,10 +72,11 @@ public final class FlowControl {
     }
 
     /**
-     * Runs a task that builds a large response once there is room. Tasks run one at a time, in
-     * order; they are dropped when the connection closes.
+     * Queues a task that builds a large response, to run once enough memory is available. Tasks run
+     * one at a time, in order; they are dropped when the connection closes.
      *
-     * @param executor starts a runnable, or returns false to be tried again later
+     * @param executor starts the given runnable, or returns false if it cannot do so now, in which
+     *     case it is called again later
      * @return false if too many tasks are queued; this task will not run
      */
     public boolean defer(Predicate<Runnable> executor, Runnable task) {
@@ -88,12 +89,18 @@ public final class FlowControl {
         return true;
     }
 
-    /** Accounts for a request body that a handler retains; a negative value releases it. */
+    /**
+     * Charges the size of a request body that a handler retains to the memory budget. A negative
+     * value releases the memory.
+     */
     public void addRequestBytes(long delta) {
         requests.add(delta);
     }
 
-    /** Accounts for a response that is being built; a negative value releases it. */
+    /**
+     * Charges the size of a response that is being built to the memory budget. A negative value
+     * releases the memory.
+     */
     public void addResponseBytes(long delta) {
         responses.add(delta);
     }
@@ -172,8 +179,8 @@ public final class FlowControl {
     }
 
     /**
-     * Runs a deferred task on its executor. It checks for room again, since other connections may
-     * have used the memory.
+     * Runs a deferred task on its executor. It first checks again that memory is available, since
+     * other connections may have used it.
      */
     private void run(Deferred next) {
         try {

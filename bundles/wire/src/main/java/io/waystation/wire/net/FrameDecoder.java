@@ -97,7 +97,9 @@ final class FrameDecoder {
         sink.accept(command);
     }
 
-    /** Returns the memory that an incomplete frame takes. */
+    /**
+     * Returns the size of the buffer that holds a partially received frame, or 0 if there is none.
+     */
     int partialBytes() {
         return partial == null ? 0 : partial.capacity();
     }

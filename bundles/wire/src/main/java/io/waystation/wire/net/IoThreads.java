@@ -40,8 +40,9 @@ public final class IoThreads implements AutoCloseable {
     }
 
     /**
-     * Runs a short task on a non-I/O thread and batches its sends, such as the responses to a group
-     * commit. Each I/O thread is woken once, and each connection is flushed once.
+     * Runs a short task and batches the commands that it sends, such as all responses after a group
+     * commit. Call it from a non-I/O thread. Each I/O thread is woken once, and each connection is
+     * flushed once.
      */
     public static void together(Runnable sending) {
         Outbox.together(sending);

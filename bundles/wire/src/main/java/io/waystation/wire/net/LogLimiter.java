@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the log lines that peers can cause to ten per second, and logs the number suppressed.
- * Thread-safe.
+ * Rate-limits the log lines that remote peers can trigger to ten per second, and logs how many
+ * lines were suppressed. Thread-safe.
  */
 final class LogLimiter {
 

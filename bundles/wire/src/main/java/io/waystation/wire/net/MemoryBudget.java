@@ -22,7 +22,10 @@ public final class MemoryBudget {
     final Pool requests;
     final Pool responses;
 
-    /** The one connection that may complete a frame while the request pool is exhausted. */
+    /**
+     * The one connection that is currently allowed to exceed the exhausted request pool, so that it
+     * can finish receiving a frame.
+     */
     final AtomicReference<@Nullable FlowControl> overdraft = new AtomicReference<>();
 
     /** Creates a budget of the given total size. */
@@ -39,7 +42,10 @@ public final class MemoryBudget {
         return PROCESS;
     }
 
-    /** Returns the bytes in use, which can exceed the budget by the frames being completed. */
+    /**
+     * Returns the number of bytes in use. This can exceed the budget while partially received
+     * frames are being completed.
+     */
     public long usedBytes() {
         return requests.used.get() + responses.used.get();
     }
@@ -61,7 +67,10 @@ public final class MemoryBudget {
         }
     }
 
-    /** One connection's share of a pool. Closing returns all of it, so nothing can leak. */
+    /**
+     * Tracks the bytes that one connection has taken from a memory pool. Closing the account
+     * returns all of them, so none can leak.
+     */
     static final class Account {
         private static final long CLOSED = Long.MIN_VALUE / 2;
 

@@ -12,8 +12,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
 /**
- * The Netty transport: native epoll, which nodes ship with and which needs fewer system calls per
- * message, or the JDK's NIO selector.
+ * The Netty transport implementation: native epoll or the JDK's NIO selector. Nodes ship with the
+ * epoll library, which needs fewer system calls per message.
  */
 final class NettyTransport {
 

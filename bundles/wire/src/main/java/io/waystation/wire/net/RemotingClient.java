@@ -29,8 +29,9 @@ import javax.net.ssl.SSLException;
 public final class RemotingClient implements AutoCloseable {
 
     /**
-     * The attribute that holds a channel's connection. The pipeline cannot be used for this,
-     * because it is empty if the server closes the channel immediately.
+     * The Netty channel attribute that holds the channel's {@link Connection}. It cannot be looked
+     * up in the pipeline instead, because the pipeline is empty if the server closes the channel
+     * immediately.
      */
     private static final AttributeKey<Connection> CONNECTION =
             AttributeKey.valueOf(RemotingClient.class, "connection");
@@ -39,8 +40,8 @@ public final class RemotingClient implements AutoCloseable {
             AttributeKey.valueOf(RemotingClient.class, "handshake");
 
     /**
-     * The minimum handshake timeout. A JVM's first handshake loads many classes, so it is slow even
-     * on a fast network.
+     * The minimum TLS handshake timeout. A JVM's first handshake loads many classes, so it is slow
+     * even on a fast network.
      */
     private static final int HANDSHAKE_TIMEOUT_MS_MIN = 3_000;
 
@@ -50,7 +51,10 @@ public final class RemotingClient implements AutoCloseable {
     private final LogLimiter logLimiter = new LogLimiter();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
-    /** A budget without a limit. The calls in flight already bound a client's memory. */
+    /**
+     * An unlimited memory budget. A client needs no limit, because the limit on calls in flight
+     * already bounds its memory use.
+     */
     private final MemoryBudget unlimited = new MemoryBudget(Long.MAX_VALUE);
 
     private volatile boolean closed;

@@ -159,8 +159,9 @@ public final class RemotingOptions {
     }
 
     /**
-     * Returns whether connecting includes the TLS handshake. With a Netty context, a failed
-     * handshake fails the first call instead.
+     * Returns whether a client's connect operation waits for the TLS handshake. It does not if TLS
+     * was configured with a Netty {@code SslContext}; a failed handshake then fails the first call
+     * instead.
      */
     boolean connectAwaitsHandshake() {
         return sslContext == null;

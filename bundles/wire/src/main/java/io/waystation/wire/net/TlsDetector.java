@@ -7,9 +7,9 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Detects TLS from a connection's first byte. The byte 0x16 starts a TLS handshake but never a
- * frame, whose length would exceed 369 MB. The detector then replaces itself with a TLS handler or
- * removes itself.
+ * Detects TLS from a connection's first byte. A TLS handshake starts with 0x16. A plaintext frame
+ * never does, because its length field would then exceed 369 MB. After the first byte, the detector
+ * replaces itself with a TLS handler or removes itself.
  */
 final class TlsDetector extends ByteToMessageDecoder {
 

@@ -32,7 +32,7 @@ public final class TlsOptions {
         this.verifiesHost = verifiesHost;
     }
 
-    /** Uses plaintext. */
+    /** Returns options that disable TLS. */
     public static TlsOptions disabled() {
         return new TlsOptions(() -> TlsMode.DISABLED, TlsOptions::defaultContext, true);
     }
@@ -97,7 +97,12 @@ public final class TlsOptions {
         return mode.get();
     }
 
-    /** Creates a client engine for a server's address, or a server engine for null. */
+    /**
+     * Creates an SSL engine.
+     *
+     * @param server the address of the server to connect to, for a client engine; null for a server
+     *     engine
+     */
     SSLEngine newEngine(@Nullable InetSocketAddress server) {
         SSLEngine engine =
                 server == null

@@ -40,7 +40,8 @@ final class Watchdog {
     private boolean hasPartialFrame;
     private boolean isProgressCheckScheduled;
 
-    // The bytes that the peer must still transfer in the current period.
+    // The number of bytes that must still be sent to and received from the peer in the current
+    // period, to pass the minimum-progress check.
     private long sendDueBytes;
     private long receiveDueBytes;
 

@@ -263,7 +263,8 @@ class RocketMqBodiesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // RocketMQ 4.9 still uses a body that 5.5.0 deprecates.
+    @SuppressWarnings("deprecation") // The test uses a response body that RocketMQ 5.5.0
+    // deprecates, because 4.9 clients still use it.
     void rocketMqDecodesAdminBodies() {
         GetConsumerStatusBody status =
                 decodeWithRocketMq(

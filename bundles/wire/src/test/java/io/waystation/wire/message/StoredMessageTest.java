@@ -49,8 +49,8 @@ class StoredMessageTest {
     @Test
     void writesTheLayoutByteForByte() {
         String expected =
-                "00000065" // 101 bytes
-                        + "daa320a7" // v1
+                "00000065" // total size: 101 bytes
+                        + "daa320a7" // magic number of format version 1
                         + crc("hi")
                         + "00000002"
                         + "00000003"

@@ -159,7 +159,7 @@ class FuzzTest {
                 }
             }
             case 2 -> {
-                // A piece of the frame is overwritten by another piece of it.
+                // Overwrite a random range of the frame with bytes from another position in it.
                 int length = random.nextInt(20);
                 int from = random.nextInt(Math.max(1, bytes.length - length));
                 int to = 8 + random.nextInt(Math.max(1, bytes.length - 8 - length));

@@ -57,7 +57,7 @@ class HardeningTest {
                 "00000003",
                 "ffffffff",
                 "7fffffff",
-                "01000001", // frame length
+                "01000001", // This and the four above have an invalid frame length.
                 "00000010" + "00000020", // header longer than the frame
                 "00000010" + "02000004" + "7b7d7b7d00000000", // unknown serialisation
                 "00000006" + "00000002" + "7b7d", // JSON without a code
@@ -215,7 +215,8 @@ class HardeningTest {
                                     });
             LoopbackPair.await("stalled and closed", () -> log.lines().size() == 1);
             assertTrue(log.lines().get(0).contains("has read nothing"), log.lines().toString());
-            // At most one read's worth of requests was served after the pause.
+            // The server may serve the requests that it had already read when it paused reading,
+            // but no more.
             assertTrue(served.get() < 5_000, served + " served");
             good.send(request(2, 0));
             assertEquals(2, good.receive().opaque());
@@ -243,7 +244,8 @@ class HardeningTest {
                 };
         try (LoopbackPair pair = new LoopbackPair(flooding, LoopbackPair.NO_HANDLERS, options);
                 RawClient nonReading = new RawClient(pair.server.address())) {
-            // Half of a second request is read with the first, and must be released on close.
+            // Send one and a half requests in one write. The server must release the buffered half
+            // when the connection closes.
             byte[] request = request(1, 0);
             byte[] oneAndAHalf = Arrays.copyOf(request, request.length + request.length / 2);
             System.arraycopy(request, 0, oneAndAHalf, request.length, request.length / 2);
@@ -328,7 +330,8 @@ class HardeningTest {
                 assertEquals(3, client.receive().code());
             }
             long elapsedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
-            // Each second allows ten lines and one line with the suppressed count.
+            // The log limiter allows ten lines per second, plus one line that reports the number of
+            // suppressed lines.
             long linesMax = 11 * (elapsedS + 2);
             assertTrue(log.lines().size() <= linesMax, log.lines().size() + " lines");
             assertTrue(log.lines().size() >= 10);

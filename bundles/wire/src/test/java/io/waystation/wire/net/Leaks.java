@@ -36,8 +36,8 @@ final class Leaks {
      * is working.
      */
     void assertNone() {
-        // The hint must be unique, because the detector does not report identical leak records
-        // twice.
+        // Give the deliberately leaked buffer a unique hint, because Netty's leak detector does not
+        // report identical leak records twice.
         String bait = "left here on purpose " + BAITS.incrementAndGet() + ".";
         dropBait(bait);
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
