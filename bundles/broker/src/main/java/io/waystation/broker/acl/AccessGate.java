@@ -65,7 +65,10 @@ public final class AccessGate implements RequestHandler {
                 || (request.code() == RequestCode.HEART_BEAT && !rules.users().isEmpty());
     }
 
-    /** Returns the reason for rejecting the request, or an empty string if it is allowed. */
+    /**
+     * Returns the reason for rejecting the request, or an empty string if access control allows the
+     * request.
+     */
     private static String refusal(AccessRules rules, String accessKey, RemotingCommand request) {
         ClientRights user = rules.users().get(accessKey);
         if (user == null) {

@@ -31,7 +31,8 @@ final class RequestPermissions {
     static String missingPermission(ClientRights user, RemotingCommand request) {
         if (JmsOperation.of(request.code()) != null) {
             // Allow JMS requests here, because the JMS service checks their permissions itself. The
-            // required permission depends on its state, such as a subscription's topic.
+            // required permission depends on data that only that service has, such as a
+            // subscription's topic.
             return ALLOWED;
         }
         return switch (request.code()) {

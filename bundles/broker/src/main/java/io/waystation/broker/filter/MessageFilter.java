@@ -25,10 +25,10 @@ public interface MessageFilter extends IntPredicate {
     }
 
     /**
-     * Creates the filter of a subscription.
+     * Creates the message filter of a subscription.
      *
-     * @throws WireException with code 23 if the expression cannot be parsed, or code 1 if the
-     *     expression type is not supported
+     * @throws WireException with {@code SUBSCRIPTION_PARSE_FAILED} if the filter expression cannot
+     *     be parsed, or {@code SYSTEM_ERROR} if the expression type is not supported
      */
     static MessageFilter of(SubscriptionData subscription) {
         return switch (subscription.expressionType()) {

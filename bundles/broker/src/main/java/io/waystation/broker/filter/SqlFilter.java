@@ -28,9 +28,10 @@ final class SqlFilter implements MessageFilter {
     }
 
     /**
-     * Parses an expression.
+     * Parses an SQL92 filter expression.
      *
-     * @throws WireException with code 23 if the expression is invalid or too long
+     * @throws WireException with {@code SUBSCRIPTION_PARSE_FAILED} if the expression is invalid or
+     *     too long
      */
     static SqlFilter of(String expression) {
         if (expression.length() > CHARS_MAX) {

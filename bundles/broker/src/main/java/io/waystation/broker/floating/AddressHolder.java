@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Acquires, renews and releases one group's floating address. Thread-safe; calls block. */
+/**
+ * Acquires, renews and releases the floating IP address of one broker group on this machine.
+ * Thread-safe; calls block.
+ */
 final class AddressHolder {
     static final String ALARM = "FLOATING_ADDRESS";
 
@@ -47,17 +50,21 @@ final class AddressHolder {
                         .formatted(address.host(), cause));
     }
 
-    /** Returns whether the last attempt to hold the address failed. Does not block. */
+    /**
+     * Returns whether the last attempt to acquire or renew the floating address failed. Does not
+     * block.
+     */
     boolean hasFailed() {
         return hasFailed;
     }
 
     /**
-     * Acquires, renews or releases the address as needed to reach the desired state.
+     * Acquires, renews or releases the floating address, so that this machine holds the desired
+     * address.
      *
      * @param desired the address to hold, or null to hold none
-     * @param mayAnnounce false if a newer master may exist, whose traffic must not be diverted to
-     *     this machine
+     * @param mayAnnounce whether the address may be announced by gratuitous ARP; false if a newer
+     *     master may exist, because its traffic must not be diverted to this machine
      */
     synchronized void update(@Nullable FloatingAddress desired, boolean mayAnnounce, long nowNs) {
         boolean hasChanged = !Objects.equals(desired, current);
@@ -95,8 +102,8 @@ final class AddressHolder {
 
     private void release() {
         if (current != null && isAdded) {
-            // Reset the connections first: once the address is removed, no reset can reach its
-            // clients.
+            // Reset the client connections first: once the address is removed, a TCP reset can no
+            // longer reach those clients.
             resetConnections.accept(InetAddress.ofLiteral(current.host()));
             try {
                 host.release(current);

@@ -58,8 +58,8 @@ public final class FloatingEndpoint implements AutoCloseable {
     }
 
     /**
-     * Polls the group's options and lease until the executor is closed, and runs the callback when
-     * the endpoint changes. Thread-safe.
+     * Polls the group's floating address setting and the master's lease until the executor is
+     * closed. Runs the callback whenever the endpoint to publish changes. Thread-safe.
      */
     public void watch(SerialExecutor executor, Runnable onChange) {
         executor.schedule(
@@ -119,7 +119,7 @@ public final class FloatingEndpoint implements AutoCloseable {
         }
     }
 
-    /** Releases the address. Blocks for a few seconds at most. */
+    /** Releases the floating address. Blocks for a few seconds at most. */
     @Override
     public void close() {
         holder.close();

@@ -6,7 +6,10 @@ import java.io.IOException;
 
 /** Changes the IP addresses of this machine. Calls block for a few seconds at most. */
 interface HostAddresses {
-    /** Adds an address, or renews it. It expires unless it is renewed every second. */
+    /**
+     * Adds an IP address to this machine, or renews it. The address expires unless it is renewed
+     * every second.
+     */
     void hold(FloatingAddress address) throws IOException;
 
     /**

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
  * CAP_NET_ADMIN} and {@code CAP_NET_RAW}. Not thread-safe.
  */
 final class LinuxAddresses implements HostAddresses {
-    /** The kernel removes the address of a killed or frozen process after this many seconds. */
+    /**
+     * The lifetime of an added address, in seconds. If this process is killed or frozen and stops
+     * renewing the address, the kernel removes it after this time.
+     */
     private static final String LIFETIME_S = "3";
 
     private static final int HOST_PREFIX = 32;
@@ -42,8 +45,8 @@ final class LinuxAddresses implements HostAddresses {
     }
 
     /**
-     * Starts {@code arping} without waiting for it. The process runs for a second, so a later call
-     * reports its failure.
+     * Starts {@code arping} without waiting for it to exit. The process runs for a second, so if it
+     * fails, a later call reports the failure.
      */
     @Override
     public void announce(FloatingAddress address) throws IOException {

@@ -33,8 +33,8 @@ final class Call {
     }
 
     /**
-     * Fails the request with an unknown outcome, so that the client reconnects and retries. Closing
-     * the link keeps later requests from overtaking the retry.
+     * Fails the request with an unknown outcome, so that the client reconnects and retries. It also
+     * closes the client's socket, so that later requests cannot overtake the retry.
      */
     void interrupt(String reason) {
         fail(JmsError.RECONNECT.exception(reason));

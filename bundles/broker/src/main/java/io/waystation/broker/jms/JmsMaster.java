@@ -122,8 +122,8 @@ final class JmsMaster {
             respond(call, () -> call.fail(e));
         } catch (RuntimeException e) {
             if (rows.isOpen() && !(e instanceof WaystationException)) {
-                // Fail the request permanently: a retry would throw again and disconnect all other
-                // clients each time.
+                // Fail the request with a non-retryable error. A retry would throw the same
+                // exception again, and each exception disconnects all other clients.
                 call.fail(
                         JmsError.INTERNAL.exception(
                                 "The broker failed to execute the request: " + e));
@@ -165,8 +165,8 @@ final class JmsMaster {
     }
 
     /**
-     * Returns the oldest log position that JMS still needs. If that is before the requested trim
-     * position, schedules the older payloads for relocation.
+     * Returns the oldest log position that JMS still needs. If message payloads are stored before
+     * the requested trim position, schedules them to be copied to the end of the log.
      */
     long firstNeeded(long trimPosition) {
         long needed = payloads.firstNeeded();

@@ -53,8 +53,8 @@ public final class JmsService {
     private boolean isLoading;
 
     /**
-     * True if all JMS log entries have committed or been discarded, so that the state can be
-     * loaded.
+     * True if all JMS log entries have been committed or discarded, so that the JMS state can be
+     * loaded from the store.
      */
     private boolean isLogSettled;
 
@@ -89,10 +89,12 @@ public final class JmsService {
     }
 
     /**
-     * Queues a request. The caller must limit the number of in-flight requests. Thread-safe.
+     * Queues a JMS request for execution. The caller must limit the number of in-flight requests.
+     * Thread-safe.
      *
      * @param bytes the size of the encoded request
-     * @param response called once, in protocol order, with a result or an error; must not block
+     * @param response receives the result or an error exactly once, in the order that the JMS wire
+     *     protocol specifies; must not block
      */
     public void submit(JmsRequest request, int bytes, Response response) {
         ClusterFeatures features = environment.features();
@@ -112,7 +114,10 @@ public final class JmsService {
         void failed(WireException error);
     }
 
-    /** Starts serving. Call on the executor when mastership begins. */
+    /**
+     * Starts serving JMS clients. Must be called on the group's executor when this replica becomes
+     * master.
+     */
     public void start() {
         hasState = log.state().get(Table.FORMAT.key()) != null;
         reloadAtNs = environment.clock().monotonicNs();
@@ -121,7 +126,10 @@ public final class JmsService {
         }
     }
 
-    /** Disconnects all clients. Call on the executor when mastership ends. */
+    /**
+     * Disconnects all JMS clients. Must be called on the group's executor when this replica stops
+     * being master.
+     */
     public void stop() {
         unload("This broker is no longer the group's master");
     }

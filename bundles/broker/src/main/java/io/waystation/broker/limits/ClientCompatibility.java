@@ -24,8 +24,8 @@ public final class ClientCompatibility {
     private ClientCompatibility() {}
 
     /**
-     * Returns an overload response code that the client retries. Only Java clients from version 5.3
-     * retry {@code SYSTEM_BUSY}.
+     * Returns the response code that reports an overload and makes the requesting client retry.
+     * Only Java clients of version 5.3 or later retry after {@code SYSTEM_BUSY}.
      */
     public static int busyCode(RemotingCommand request) {
         return request.language() == Language.JAVA && request.version() >= VERSION_5_3_0

@@ -14,7 +14,10 @@ import java.util.List;
  * Thread-safe.
  */
 public final class PropertyLimit {
-    /** Clients read the length as a signed 16-bit number. */
+    /**
+     * The maximum size of a message's encoded properties. Clients read that size as a signed 16-bit
+     * number.
+     */
     public static final int BYTES_MAX = Short.MAX_VALUE;
 
     /**
@@ -30,7 +33,7 @@ public final class PropertyLimit {
                     PropertyName.ORIGIN_MESSAGE_ID,
                     PropertyName.RETRY_TOPIC);
 
-    /** An upper bound for the size of any single optional property. */
+    /** An upper bound for the size of any single property in {@link #OPTIONAL}. */
     private static final int OPTIONAL_BYTES_MAX = 512;
 
     private PropertyLimit() {}
@@ -56,7 +59,10 @@ public final class PropertyLimit {
         }
     }
 
-    /** Returns whether the properties are so large that {@link #fit} may have left one out. */
+    /**
+     * Returns whether a message's properties are so large that {@link #fit} may have dropped one of
+     * the broker's properties.
+     */
     public static boolean mayLackOptional(ByteBuffer properties) {
         return properties.remaining() > BYTES_MAX - OPTIONAL_BYTES_MAX;
     }
@@ -70,8 +76,8 @@ public final class PropertyLimit {
     }
 
     /**
-     * Drops optional properties until the size limit is met. Returns the same buffer if it is
-     * already within the limit.
+     * Drops properties that the broker has added until a message's properties meet the size limit.
+     * Returns the same buffer if it is already within the limit.
      *
      * @throws MessageFormatException if the remaining properties still exceed the limit
      */

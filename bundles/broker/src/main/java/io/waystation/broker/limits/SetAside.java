@@ -2,13 +2,19 @@ package io.waystation.broker.limits;
 
 import io.waystation.spi.alarm.ReplicaAlarm;
 
-/** Alarms for items that the master skips so that they do not block others. */
+/**
+ * Creates the alarms for messages that the master cannot process and skips, so that they do not
+ * block other messages.
+ */
 public final class SetAside {
     private static final String KIND = "SET_ASIDE";
 
     private SetAside() {}
 
-    /** Returns the alarm for the scheduled or half message at a log position. */
+    /**
+     * Returns the alarm for a scheduled or half message that was skipped, identified by its log
+     * position.
+     */
     public static ReplicaAlarm pendingMessage(long position) {
         return new ReplicaAlarm(
                 KIND,

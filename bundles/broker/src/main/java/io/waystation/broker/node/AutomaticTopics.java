@@ -33,14 +33,14 @@ final class AutomaticTopics {
     private final SerialExecutor executor;
 
     /**
-     * Topics that were deleted in this group but still exist in others, and must not be recreated
-     * from there.
+     * The topics that were deleted in this broker group but still exist in other groups. They must
+     * not be auto-created here again.
      */
     private final Set<String> deleted = new HashSet<>();
 
     /**
-     * The cluster's auto-created topics at the last poll that found all of them in this group.
-     * Polls do nothing until that map changes.
+     * The cluster's auto-created topics, as of the last poll at which all of them existed in this
+     * group. Later polls do nothing until the cluster's topics differ from this map.
      */
     private Map<String, TopicRoute> lastSynced = Map.of();
 
@@ -50,7 +50,10 @@ final class AutomaticTopics {
         this.executor = executor;
     }
 
-    /** Creates the missing topics, and schedules itself to run again in one second. */
+    /**
+     * Creates the auto-created topics of other groups that are missing in this group, and schedules
+     * itself to run again in one second.
+     */
     void poll() {
         executor.schedule(TICK_NS, this::poll);
         Map<String, TopicRoute> desired = context.routes().automaticTopics();

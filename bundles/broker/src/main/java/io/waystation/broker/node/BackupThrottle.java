@@ -12,7 +12,10 @@ import java.util.function.LongSupplier;
  * speed. Confined to the backup's thread.
  */
 final class BackupThrottle implements BackupProgress {
-    /** The longest pause, which is short so that it does not delay the node's shutdown. */
+    /**
+     * The maximum pause between two backup steps. It is short, so that a pause does not delay the
+     * node's shutdown.
+     */
     private static final long PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final BackupProgress next;

@@ -179,8 +179,8 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Registers a strategy, replacing any with the same name. If the group uses this strategy, the
-     * replica starts replicating with it.
+     * Registers a replication strategy, replacing any with the same name. If the group uses this
+     * strategy, the replica starts replicating with it.
      */
     public void attach(ReplicationStrategy strategy) {
         strategies.add(strategy);
@@ -208,9 +208,9 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Unregisters a strategy. If the group uses it, mastership is handed over to another in-sync
-     * replica if possible, and this replica serves reads but rejects writes until the strategy is
-     * attached again. Blocks for a few seconds at most.
+     * Unregisters a replication strategy. If the group uses it, mastership is handed over to
+     * another in-sync replica if possible. This replica then serves reads but rejects writes until
+     * the strategy is attached again. Blocks for a few seconds at most.
      */
     public void detach(ReplicationStrategy strategy) {
         boolean isUsed = strategies.isUsed(strategy);
@@ -255,7 +255,10 @@ public final class Broker implements AutoCloseable {
         return store.isSafeToReopen();
     }
 
-    /** Completes with the reason, on the group's executor, if the group stops after an error. */
+    /**
+     * Returns a future that completes with the failure reason if the group stops after an error. It
+     * completes on the group's executor.
+     */
     CompletableFuture<String> failure() {
         return failure;
     }

@@ -59,8 +59,8 @@ public final class BrokerComponent {
     private static final String NO_GROUP = "none";
 
     /**
-     * The delay before the first scrub, which leaves the disks to recovery and clients after
-     * startup.
+     * The delay before the first scrub (background checksum verification) after startup. It leaves
+     * the disk bandwidth to recovery and to clients.
      */
     private static final long SCRUB_IDLE_MS = 60_000;
 
@@ -186,7 +186,10 @@ public final class BrokerComponent {
                         BrokerComponent.class, this, FrameworkUtil.asDictionary(readiness));
     }
 
-    /** Publishes the stopped groups for {@code waystation status}. */
+    /**
+     * Registers an OSGi service that lists the broker groups that have stopped on this node, so
+     * that {@code waystation status} can report them.
+     */
     private synchronized void publishHealth() {
         ServiceRegistration<BrokerComponent> previous = problem;
         String stopped = String.join("; ", groups.stopped());

@@ -90,7 +90,10 @@ record BrokerPort(
         }
     }
 
-    /** Resets the connections to a local address, on both ports. Blocks. */
+    /**
+     * Resets the client connections to a local IP address, on both the main port and the VIP port.
+     * Blocks.
+     */
     void resetConnectionsTo(InetAddress local) {
         server.resetConnectionsTo(local);
         vip.server().ifPresent(second -> second.resetConnectionsTo(local));

@@ -1,8 +1,8 @@
 package io.waystation.broker.node;
 
 /**
- * The configuration of a node's brokers. Declarative Services maps {@code _} in a method name to
- * {@code .} in the settings key.
+ * The configuration of a node's brokers. OSGi Declarative Services derives each settings key from a
+ * method name by replacing {@code _} with {@code .}.
  */
 public @interface BrokerSettings {
     String node_id();

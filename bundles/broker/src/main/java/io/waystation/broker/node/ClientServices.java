@@ -93,8 +93,8 @@ final class ClientServices implements AutoCloseable {
     }
 
     /**
-     * Creates the handler of the group's port. Requests pass audit, access, drain and site checks,
-     * in that order.
+     * Creates the request handler for the group's port. Each request passes through the audit
+     * filter, access control, the {@link DrainFilter} and the {@link SiteFilter}, in that order.
      */
     RequestHandler handler(JmsProcessor jms) {
         BrokerRequests requests =
@@ -161,7 +161,8 @@ final class ClientServices implements AutoCloseable {
     }
 
     /**
-     * Drops idle sessions and samples the traffic. Call it every {@link Traffic#TICK_S} seconds.
+     * Removes idle client sessions and samples the traffic counters. Must be called every {@link
+     * Traffic#TICK_S} seconds.
      */
     void expireSessions() {
         sessions.expire();

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Refuses new messages while the group is being deleted, and reports when none is in flight any
- * more. Consumers are still served. Called on I/O threads.
+ * Refuses new messages while the broker group is being deleted, and reports whether any accepted
+ * writes are still in flight. Consumers are still served. Called on I/O threads.
  */
 record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
         implements RequestHandler {

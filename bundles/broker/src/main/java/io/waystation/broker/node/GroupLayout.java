@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Combines {@code broker.groups} with the controller's topology: which groups exist, on which port,
- * and with which initial strategy. Thread-safe.
+ * Determines which broker groups exist, and the port and initial replication strategy of each. It
+ * combines the {@code broker.groups} setting with the controller's topology. Thread-safe.
  */
 final class GroupLayout {
     private static final int PORT_MAX = 65_535;
@@ -68,7 +68,10 @@ final class GroupLayout {
         return Optional.ofNullable(configured.get(group));
     }
 
-    /** Returns the members of a group in the topology; none if it is not defined there. */
+    /**
+     * Returns the nodes that host a replica of a group according to the cluster topology. The list
+     * is empty if the topology does not define the group.
+     */
     List<NodeId> members(GroupName group) {
         return definition(group).map(GroupDefinition::members).orElse(List.of());
     }
@@ -81,7 +84,10 @@ final class GroupLayout {
                         .isPresent();
     }
 
-    /** Returns whether the controller, rather than this node's settings, determines the port. */
+    /**
+     * Returns whether a group's port is assigned by the controller rather than by this node's
+     * settings.
+     */
     boolean hasAssignedPort(GroupName group) {
         return assigned(group).isPresent();
     }
@@ -173,8 +179,9 @@ final class GroupLayout {
 
         @Override
         public boolean servesVipChannel() {
-            // Keep the VIP port closed until the upgrade is finalized, because the ports of other
-            // nodes on this host are unknown until then.
+            // Keep the VIP port closed until the cluster upgrade to feature level 2 is finalized.
+            // Until then, the ports of other nodes on this host are unknown and could conflict with
+            // it.
             if (!features.isEnabled(FeatureLevel.V2)) {
                 return false;
             }

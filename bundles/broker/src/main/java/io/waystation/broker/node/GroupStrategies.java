@@ -35,14 +35,14 @@ final class GroupStrategies {
     private final BooleanSupplier mayHaveGrown;
 
     /**
-     * Creates an empty registry.
+     * Creates an empty registry of replication strategies.
      *
      * @param initialStrategy the name of the group's initial strategy
      * @param executor the group's executor
-     * @param ports creates the ports for a new incarnation of the replica, given the strategy's
-     *     name
-     * @param mayHaveGrown tests whether this node has lost its data and has not yet learned of
-     *     other members
+     * @param ports given a strategy's name, creates the services through which the replica
+     *     communicates with the cluster; called each time a strategy is attached
+     * @param mayHaveGrown tests whether the group may have members that this node does not know
+     *     yet, because this node has lost its data
      */
     GroupStrategies(
             GroupName group,
@@ -108,8 +108,8 @@ final class GroupStrategies {
     }
 
     /**
-     * Attaches a strategy if the group uses it. Must run on the executor, because each new
-     * incarnation of the replica closes the ports of the previous one.
+     * Attaches a replication strategy if the group uses it. Must run on the group's executor,
+     * because each attachment closes the {@link ReplicaPorts} of the previous one.
      */
     private void attachIfCurrent(ReplicationStrategy strategy) {
         if (!strategy.name().equals(name())) {

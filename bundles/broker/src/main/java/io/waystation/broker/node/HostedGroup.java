@@ -33,7 +33,7 @@ public final class HostedGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
     private static final long DELAY_S_MAX = 30;
 
-    /** The time without a failure after which the restart backoff is reset. */
+    /** How long the group must run without a failure before the restart backoff is reset. */
     private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(5);
 
     private static final int TASKS_MAX = 16;
@@ -116,7 +116,7 @@ public final class HostedGroup implements AutoCloseable {
         report(reason);
     }
 
-    /** Returns the disaster-recovery link's view of this replica. */
+    /** Returns the interface through which disaster-recovery mirroring accesses this replica. */
     public SiteGroup site() {
         return site;
     }

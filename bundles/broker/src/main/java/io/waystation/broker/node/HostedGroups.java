@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/** Derives from the settings which groups have a replica on this node, and the options of each. */
+/**
+ * Derives from the node's settings which broker groups have a replica on this node, and the options
+ * of each replica.
+ */
 final class HostedGroups {
 
     private final BrokerSettings settings;

@@ -36,8 +36,9 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
     }
 
     /**
-     * Returns the executors of the masters. Slaves are not monitored, because a slave's thread may
-     * block while it copies a large tail to the quarantine.
+     * Returns the executors of this node's master replicas, so that they can be monitored for
+     * stalls. Slaves are not monitored, because a slave's thread may block while it copies a large
+     * truncated log tail to the quarantine.
      */
     @Override
     public Map<String, SerialExecutor> executors() {
@@ -57,8 +58,8 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
     }
 
     /**
-     * Returns the alarms of stopped replicas and mirrors. These publish no routes, so the console
-     * cannot query them directly.
+     * Returns the alarms of the replicas that have stopped or that belong to a disaster-recovery
+     * mirror. Those replicas publish no routes, so the console cannot query them directly.
      */
     @Override
     public List<ReplicaAlarm> alarms() {

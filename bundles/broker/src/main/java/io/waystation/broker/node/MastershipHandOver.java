@@ -20,8 +20,8 @@ final class MastershipHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(MastershipHandOver.class);
 
     /**
-     * The handover timeout. It exceeds the time after which a master resumes if no replica takes
-     * over.
+     * How long to wait for a mastership handover. This is longer than the time after which a master
+     * resumes accepting writes if no other replica takes over.
      */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -36,9 +36,10 @@ final class MastershipHandOver {
     private volatile @Nullable Attempt attempt;
 
     /**
-     * A handover in progress.
+     * A mastership handover in progress.
      *
-     * @param deadlineNs the monotonic deadline for waiting
+     * @param deadlineNs the monotonic time at which {@link #finish} stops waiting for another
+     *     replica to become master
      */
     private record Attempt(CountDownLatch done, long deadlineNs) {}
 

@@ -31,22 +31,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens and closes this node's replicas according to its settings and the controller's placement
- * decisions. Thread-safe, but must not be called from an I/O thread.
+ * Opens and closes this node's replicas according to its settings and the controller's placements.
+ * A placement lists the nodes that host a replica of a broker group. Thread-safe, but must not be
+ * called from an I/O thread.
  */
 final class NodeGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeGroups.class);
 
     /**
-     * The capacity of the task queue. A dropped placement is harmless, because the controller
-     * repeats it.
+     * The capacity of the task queue. It is harmless if a full queue drops a replica placement,
+     * because the controller sends it again.
      */
     private static final int TASKS_MAX = 1_000;
 
     /**
-     * The number of consecutive placements that must exclude this node before its replica is
-     * removed. A single one is not enough: a deposed controller leader may keep sending outdated
-     * placements for a second after the replica was added.
+     * The number of consecutive placement messages from the controller that must exclude this node
+     * before its replica is removed. A single message is not enough: a deposed controller leader
+     * may keep sending outdated placements for a second after the replica was added.
      */
     private static final int REMOVAL_NOTICES_MIN = 4;
 
@@ -72,13 +73,19 @@ final class NodeGroups implements AutoCloseable {
     private volatile Runnable healthListener = () -> {};
     private final Map<GroupName, HostedGroup> groups = new ConcurrentSkipListMap<>();
 
-    /** The consecutive removal notices received for each group. Confined to the executor. */
+    /**
+     * For each group, the consecutive placement messages from the controller that excluded this
+     * node. Confined to the executor.
+     */
     private final Map<GroupName, RemovalNotices> removalNotices = new TreeMap<>();
 
     /** The groups whose move to another port is scheduled. Confined to the executor. */
     private final Set<GroupName> moving = new HashSet<>();
 
-    /** The groups that have already been checked for a leftover store. Confined to the executor. */
+    /**
+     * The groups for which this node has already checked whether a removed replica has left its
+     * store behind. Confined to the executor.
+     */
     private final Set<GroupName> abandoned = new HashSet<>();
 
     /** The failure reason of each replica that should run on this node but could not be opened. */
@@ -158,15 +165,15 @@ final class NodeGroups implements AutoCloseable {
         return groups.get(group);
     }
 
-    /** Registers a strategy with all current and future groups. */
+    /** Registers a replication strategy with all current and future groups. */
     synchronized void attach(ReplicationStrategy next) {
         strategies.add(next);
         all().forEach(group -> group.attach(next));
     }
 
     /**
-     * Unregisters a strategy from all groups. All handovers are started first, so that they run in
-     * parallel.
+     * Unregisters a replication strategy from all groups. The mastership handovers of all groups
+     * are started first, so that they run in parallel.
      */
     void detach(ReplicationStrategy removed) {
         synchronized (this) {
@@ -204,7 +211,8 @@ final class NodeGroups implements AutoCloseable {
     }
 
     /**
-     * Applies a placement from the controller, which repeats it every second until it has taken
+     * Adds or removes this node's replica of a group according to the controller's placement, which
+     * lists the group's nodes. The controller resends the placement every second until it has taken
      * effect.
      */
     private void applyPlacement(Placement assignment) {

@@ -15,10 +15,10 @@ import io.waystation.wire.net.RequestRouter;
 import io.waystation.wire.net.TlsOptions;
 
 /**
- * The services that all groups of a node share.
+ * The services that all broker groups of a node share.
  *
  * @param clientZones resolves the zone of a client; an unknown zone has an empty name
- * @param threads closed by their creator, after the brokers
+ * @param threads the shared thread pools; their creator closes them after the brokers
  */
 public record NodeServices(
         GroupStoreProvider stores,

@@ -22,7 +22,7 @@ public final class NodeThreads implements AutoCloseable {
         this(MemoryBudget.ofProcess());
     }
 
-    /** Creates threads whose connections share the given budget. */
+    /** Creates the thread pools. All network connections share the given memory budget. */
     public NodeThreads(MemoryBudget budget) {
         io = new IoThreads("broker-io", 0, budget);
         int count = Math.max(READERS_MIN, Runtime.getRuntime().availableProcessors());

@@ -1,8 +1,8 @@
 package io.waystation.broker.node;
 
 /**
- * The node's settings for backups, scrubbing and the selection of mirrored groups. Declarative
- * Services maps {@code _} in a method name to {@code .} in the settings key.
+ * The node's settings for backups, scrubbing and the selection of mirrored groups. OSGi Declarative
+ * Services derives each settings key from a method name by replacing {@code _} with {@code .}.
  */
 public @interface ProtectionSettings {
     int backup_dutyPercent();

@@ -48,10 +48,10 @@ final class ReplicaResources implements AutoCloseable {
     private Mastership mastership = Mastership.NONE;
 
     /**
-     * Opens the channel and starts the replica's services.
+     * Opens the channel to the other replicas and starts this replica's services.
      *
      * @param engine receives the messages from the other replicas
-     * @param store must stay open until this object is closed
+     * @param store the replica's store, which must stay open until this object is closed
      */
     ReplicaResources(
             BrokerOptions options, NodeServices node, GroupEngine engine, GroupStore store) {
@@ -114,8 +114,8 @@ final class ReplicaResources implements AutoCloseable {
     }
 
     /**
-     * Creates the ports for a new incarnation of the replica under a strategy, and ends the
-     * previous incarnation's controller session.
+     * Creates the services through which the replica communicates with the cluster under the given
+     * replication strategy. Ends the replica's previous controller session and opens a new one.
      */
     synchronized ReplicaPorts ports(String strategy) {
         mastership.leave();
@@ -147,9 +147,9 @@ final class ReplicaResources implements AutoCloseable {
 
             @Override
             public void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
-                // Mark the tail as unacknowledged only if this site owns the group. On a mirror,
-                // the records were acknowledged by the primary site, which may since have been
-                // lost.
+                // Mark the truncated log tail as unacknowledged only if this is the group's primary
+                // site. On a disaster-recovery mirror, the records were acknowledged by the primary
+                // site, which may since have been lost.
                 keep(term, tail, site.fence().isOwner());
             }
 
@@ -174,8 +174,8 @@ final class ReplicaResources implements AutoCloseable {
 
     /**
      * Records a clean shutdown. Nothing is recorded if the previous run crashed and this replica
-     * has not reached the controller since. The controller must learn of that crash, because it may
-     * have lost the end of the log.
+     * has not reached the controller since. The controller must learn of that crash, because the
+     * replica may have lost the end of its log.
      */
     void stoppedCleanly() {
         if (directory.identity().stoppedCleanly() || replica.hasReachedController()) {

@@ -48,7 +48,9 @@ public final class RoutePublisher {
                         port::resetConnectionsTo);
     }
 
-    /** Republishes the master whenever its floating address changes. Thread-safe. */
+    /**
+     * Starts republishing the master's route whenever its floating address changes. Thread-safe.
+     */
     void start(SerialExecutor executor) {
         floating.watch(
                 executor,
@@ -69,8 +71,8 @@ public final class RoutePublisher {
     }
 
     /**
-     * Updates the route after a change of site role. A mirror's master directs this site's clients
-     * to the primary site.
+     * Updates the route after this disaster-recovery site has changed between primary and mirror.
+     * At a mirror site, the master's route directs clients to the primary site.
      */
     void siteChanged() {
         GroupStatus status = engine.replica().status();

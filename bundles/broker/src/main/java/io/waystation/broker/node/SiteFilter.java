@@ -9,8 +9,9 @@ import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
 /**
- * Refuses client requests at a site that is not the group's primary: its data may be behind, or
- * hold messages that a failover has discarded. Called on I/O threads.
+ * Refuses client requests at a disaster-recovery site that is not the group's primary. Such a
+ * site's data may be out of date, or may contain messages that a failover has discarded. Called on
+ * I/O threads.
  */
 public record SiteFilter(SiteFence fence, BrokerRequests next) implements RequestHandler {
     @Override

@@ -34,7 +34,7 @@ final class StoreRecovery implements AutoCloseable {
     private @Nullable MasterProbe probe;
 
     /**
-     * Creates an idle recovery.
+     * Creates the recovery handler, which does nothing until {@link #begin} is called.
      *
      * @param reopen reopens the group's broker with the current contents of its directory
      */
@@ -57,7 +57,7 @@ final class StoreRecovery implements AutoCloseable {
                         .formatted(options.group(), damage.getMessage(), remedy));
     }
 
-    /** Starts waiting for a master. The store must be closed. */
+    /** Starts polling the other replicas for a healthy master. The damaged store must be closed. */
     void begin(BrokerOptions options, String problem) {
         close();
 
@@ -92,7 +92,7 @@ final class StoreRecovery implements AutoCloseable {
         }
     }
 
-    /** Stops waiting for a master. */
+    /** Stops polling the other replicas for a healthy master. */
     @Override
     public void close() {
         if (probe != null) {

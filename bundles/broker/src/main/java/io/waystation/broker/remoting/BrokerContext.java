@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 
 /**
- * The state and services that the request processors of one group share. A processor that writes
- * receives the commands that it needs separately.
+ * The state and services that the request processors of one group share. It contains no write
+ * commands: those are passed separately to the processors that need them.
  *
  * @param options the broker's configuration
  * @param storeHost the broker address that is embedded in this group's message ids
@@ -57,7 +57,7 @@ public record BrokerContext(
     /**
      * Returns a topic's settings.
      *
-     * @throws WireException with code 17 if the topic does not exist
+     * @throws WireException with {@code TOPIC_NOT_EXIST} if the topic does not exist
      */
     public TopicSettings topic(String name) {
         TopicSettings topic = view().topic(name);
@@ -75,8 +75,9 @@ public record BrokerContext(
     /**
      * Returns a topic's settings after checking that a consumer group may read it.
      *
-     * @throws WireException with code 16 if reading is not permitted, 17 if the topic does not
-     *     exist, or 26 if the consumer group does not exist
+     * @throws WireException with {@code NO_PERMISSION} if reading is not permitted, {@code
+     *     TOPIC_NOT_EXIST} if the topic does not exist, or {@code SUBSCRIPTION_GROUP_NOT_EXIST} if
+     *     the consumer group does not exist
      */
     public TopicSettings readable(String groupName, String topicName) {
         ConsumerGroupSettings group = view().group(groupName);
@@ -100,7 +101,8 @@ public record BrokerContext(
     /**
      * Returns a topic's settings after checking that it has the given queue.
      *
-     * @throws WireException with code 17 if the topic does not exist, or 29 if the queue does not
+     * @throws WireException with {@code TOPIC_NOT_EXIST} if the topic does not exist, or {@code
+     *     INVALID_PARAMETER} if the queue does not exist
      */
     public TopicSettings topicWithQueue(String name, int queueId) {
         TopicSettings topic = topic(name);

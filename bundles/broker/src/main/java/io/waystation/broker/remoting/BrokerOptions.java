@@ -82,12 +82,12 @@ public record BrokerOptions(
     /**
      * The replication settings of a group.
      *
-     * @param members the nodes that host a replica, preferred master first; identical on all of
-     *     them. Empty for a standalone group
+     * @param members the nodes that host a replica, with the preferred master first. The list is
+     *     the same on all of those nodes, and is empty for a standalone group
      * @param slaveId this replica's broker id while it is a slave; at least 1, and unique per node
-     * @param options the options passed to the strategy
-     * @param quarantineBytesMax the size limit for quarantined log tails that this replica has
-     *     truncated
+     * @param options the options passed to the replication strategy
+     * @param quarantineBytesMax the size limit for the saved copies of the log tails that this
+     *     replica has truncated
      * @param forcesToDevice whether the store fsyncs before it reports data as durable
      */
     public record Replicas(
@@ -139,7 +139,10 @@ public record BrokerOptions(
                 disk);
     }
 
-    /** Returns these options with the topology's current members, if this node is one of them. */
+    /**
+     * Returns a copy of these options with the group's current members from the cluster topology.
+     * The members are updated only if this node is one of them.
+     */
     public BrokerOptions withCurrentMembers() {
         List<NodeId> current = topology.members();
         if (replicas.isStandalone() || !current.contains(node)) {

@@ -23,7 +23,8 @@ public final class DeliveryTime {
      *
      * @param nowMs the current wall-clock time
      * @return milliseconds since the epoch, or {@link #NOW}
-     * @throws WireException with code 13 if the time is malformed or too far in the future
+     * @throws WireException with {@code MESSAGE_ILLEGAL} if the time is malformed or too far in the
+     *     future
      */
     public static long of(PropertyScan scan, long nowMs, GroupSetup.Pending rules) {
         long level = number(PropertyName.DELAY, scan.delay(), 1);

@@ -5,16 +5,20 @@ import io.waystation.spi.NodeId;
 
 import java.util.List;
 
-/** A replica's live view of its place in the cluster. Thread-safe and non-blocking. */
+/**
+ * Provides a replica with the current cluster topology: the broker groups, the nodes of its own
+ * group, and the ports. Thread-safe and non-blocking.
+ */
 public interface GroupTopology {
     /**
-     * Returns all broker groups, starting with the JMS home group. The list is empty until the
-     * controller has chosen the home group.
+     * Returns all broker groups, starting with the JMS home group, which stores all JMS state. The
+     * list is empty until the controller has chosen the home group.
      */
     List<GroupName> clusterGroups();
 
     /**
-     * Returns the nodes that have a replica now; none if the topology does not define the group.
+     * Returns the nodes that currently host a replica of this group. The list is empty if the
+     * topology does not define the group.
      */
     default List<NodeId> members() {
         return List.of();

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
  * twice, the last value wins, as in the clients. Reusable, but not thread-safe.
  */
 public final class PropertyScan {
-    /** The property in which ONS clients set the delivery time, in milliseconds since the epoch. */
+    /**
+     * The message property in which Alibaba Cloud's ONS clients set the delivery time, in
+     * milliseconds since the epoch.
+     */
     public static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
 
     private static final byte NAME_END = 1;

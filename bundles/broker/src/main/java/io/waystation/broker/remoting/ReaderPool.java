@@ -36,9 +36,9 @@ public final class ReaderPool implements AutoCloseable {
     }
 
     /**
-     * Submits a read.
+     * Submits a disk read to the reader threads.
      *
-     * @return false if the queue is full and the task will not run
+     * @return false if the task queue is full and the read will not run
      */
     public boolean execute(Runnable task) {
         try {

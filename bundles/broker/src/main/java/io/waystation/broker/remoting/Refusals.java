@@ -7,7 +7,10 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.RemotingChannel;
 
-/** Converts the engine's refusals to protocol responses. */
+/**
+ * Converts a {@link Refusal}, with which the group engine rejects a command, to a RocketMQ protocol
+ * response.
+ */
 public final class Refusals {
     private Refusals() {}
 

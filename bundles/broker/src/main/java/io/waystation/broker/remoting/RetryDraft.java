@@ -60,8 +60,9 @@ public final class RetryDraft {
     }
 
     /**
-     * Returns the value, or the fallback if the value is absent or contains the name separator. A
-     * producer can send such a value, but it cannot be encoded again.
+     * Returns a property value, or the fallback if the value is absent or contains the character
+     * that separates property names from values. A producer can send such a value, but the broker
+     * cannot encode it again.
      */
     private static String orElse(@Nullable String value, String fallback) {
         return value == null || value.indexOf(1) >= 0 ? fallback : value;

@@ -34,8 +34,8 @@ final class CopyFetch {
     static final long RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * The timeout for the file list. It is long because the other node must first copy the files
-     * that it cannot hard-link.
+     * How long to wait for the other node to send the snapshot's file list. The timeout is long
+     * because that node must first copy the files that it cannot hard-link.
      */
     static final long OFFER_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
 

@@ -45,9 +45,9 @@ sealed interface CopyMessage {
     record FileList(long session, List<StoreFile> files) implements CopyMessage {}
 
     /**
-     * Rejects a request.
+     * The response that rejects a snapshot or chunk request.
      *
-     * @param reason the reason, for the client's log
+     * @param reason the reason, which the downloading node logs
      */
     record Refusal(long session, String reason) implements CopyMessage {}
 

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 /**
  * A downloaded copy of another replica's store that will replace the local store. It is written to
  * {@code incoming/data} in the store's directory. Once the marker {@code incoming/whole} exists,
- * {@link #install} moves the old store out, except for its quarantined tails, and moves the new one
- * in. The old store is {@linkplain RetainedStores retained} unless it is redundant. A crash at any
- * step leaves either the old store or a state that the next {@link #install} completes. Not
- * thread-safe.
+ * {@link #install} moves the old store out, except for its quarantined log tails, and moves the new
+ * one in. The old store is {@linkplain RetainedStores retained} unless it holds no data that would
+ * otherwise be lost. A crash at any step leaves either the old store or a state that the next
+ * {@link #install} completes. Not thread-safe.
  */
 final class IncomingStore {
     private static final String NAME = "incoming";

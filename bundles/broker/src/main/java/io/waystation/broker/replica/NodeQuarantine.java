@@ -26,17 +26,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Everything in a node's quarantine: truncated tails and {@linkplain RetainedStores retained
- * stores}, whether or not their groups are open. Raises the alarm {@value #ALARM} while any entry
- * may hold acknowledged messages. Thread-safe.
+ * Manages the data that a node has set aside for an operator to inspect: truncated log tails and
+ * {@linkplain RetainedStores retained stores}, whether or not their groups are open. Raises the
+ * alarm {@value #ALARM} while any entry may hold acknowledged messages. Thread-safe.
  */
 public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, AutoCloseable {
-    /** The kind of the alarm; its value is the number of such entries. */
+    /**
+     * The kind of the alarm for quarantined data. The alarm's value is the number of quarantine
+     * entries that may hold acknowledged messages.
+     */
     public static final String ALARM = "QUARANTINE";
 
     private static final long POLL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** How long a listing waits for the first count of retained stores. */
+    /**
+     * How long a listing of the quarantine waits for the messages in retained stores to be counted
+     * for the first time.
+     */
     private static final long COUNT_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int TASKS_MAX = 1_024;
@@ -53,7 +59,8 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     private volatile List<ReplicaAlarm> alarms = List.of();
 
     /**
-     * Starts polling for entries that raise the alarm.
+     * Starts polling the quarantine for entries that may hold acknowledged messages, which raise
+     * the alarm.
      *
      * @param groups the directory that contains the stores of all groups
      */
@@ -70,8 +77,8 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     }
 
     /**
-     * Returns all entries, tails first and then stores. Only lists directories, without reading any
-     * file.
+     * Returns all quarantine entries, first the truncated log tails and then the retained stores.
+     * Only lists directories, without reading any file.
      */
     private synchronized List<QuarantineEntry> entries() {
         List<QuarantineEntry> entries = new ArrayList<>();

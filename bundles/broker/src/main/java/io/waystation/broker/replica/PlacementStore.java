@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Persists the members of each group whose placement was changed by a command. The file {@code
- * GROUP.members}, next to the groups' directories, lists the node ids separated by {@code +}. I/O
- * errors are {@code FATAL}.
+ * Persists the nodes that host a group's replicas, for each group whose replicas were changed by a
+ * command. The file {@code GROUP.members}, next to the groups' directories, lists the node ids
+ * separated by {@code +}. I/O errors are {@code FATAL}.
  */
 public final class PlacementStore {
     private static final String MEMBERS = ".members";

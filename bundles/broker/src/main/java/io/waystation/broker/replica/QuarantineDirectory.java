@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Stores the tails that this replica has truncated from its log, one {@linkplain QuarantinedTail
- * file} each, up to a size limit. A tail without records is not stored. Writes are confined to the
- * group's executor; listing is thread-safe.
+ * Stores the log tails that this replica has truncated, one {@linkplain QuarantinedTail file} each,
+ * up to a size limit. A log tail without records is not stored. Writes are confined to the group's
+ * executor; listing is thread-safe.
  */
 public final class QuarantineDirectory implements Quarantine {
     /** The name of the quarantine directory within the replica's data directory. */
@@ -38,8 +38,8 @@ public final class QuarantineDirectory implements Quarantine {
     public static final String FULL_ALARM = "QUARANTINE_FULL";
 
     /**
-     * The lifetime of that alarm. A waiting replica renews it more often, so it expires only when
-     * the wait is over.
+     * The lifetime of the {@link #FULL_ALARM} alarm. A replica that waits for quarantine space
+     * renews the alarm more often than this, so it expires only when the wait is over.
      */
     private static final long FULL_ALARM_MS = 60_000;
 
@@ -74,7 +74,8 @@ public final class QuarantineDirectory implements Quarantine {
     }
 
     /**
-     * Stores a log tail together with its {@linkplain TailRecords context}.
+     * Stores a truncated log tail together with its {@linkplain TailRecords context}: the earlier
+     * log records that hold parts of its JMS messages.
      *
      * @param isUnacknowledged whether none of its messages was acknowledged; see {@link
      *     #keepUnacknowledged}
@@ -108,7 +109,8 @@ public final class QuarantineDirectory implements Quarantine {
         String name = unusedName(first.index() + "-" + last.index() + "-" + last.term());
         Path marker = unacknowledgedMarker(directory.resolve(name));
         try {
-            // Delete a stale marker: earlier releases leave it behind when they remove a tail.
+            // Delete a stale "unacknowledged" marker file. Earlier releases leave it behind when
+            // they remove a quarantined log tail.
             Files.deleteIfExists(marker);
             keep(
                     name,
@@ -117,8 +119,8 @@ public final class QuarantineDirectory implements Quarantine {
                     tail,
                     context);
             if (isUnacknowledged) {
-                // The marker is not fsynced. If it is lost, the tail only raises an unnecessary
-                // alarm.
+                // The marker file is not fsynced. If it is lost, the quarantined log tail only
+                // raises an unnecessary alarm.
                 Files.createFile(marker);
             }
         } catch (IOException e) {
@@ -126,7 +128,10 @@ public final class QuarantineDirectory implements Quarantine {
         }
     }
 
-    /** Returns the empty file that marks a tail as never acknowledged. */
+    /**
+     * Returns the path of the empty marker file that shows that no message in a quarantined log
+     * tail was acknowledged to a producer.
+     */
     static Path unacknowledgedMarker(Path tail) {
         return tail.resolveSibling(tail.getFileName() + ".unacknowledged");
     }
@@ -170,7 +175,8 @@ public final class QuarantineDirectory implements Quarantine {
                             + " are in use");
         }
         if (contextFrames > 0) {
-            // Write the context first, because the tail's file marks both as complete.
+            // Write the context file (earlier records with parts of JMS messages) first. The
+            // existence of the log tail's own file means that both files are complete.
             QuarantinedTail.Header head = new QuarantinedTail.Header(header.term(), contextFrames);
             DurableFiles.replace(
                     TailRecords.contextFile(path),
@@ -187,9 +193,9 @@ public final class QuarantineDirectory implements Quarantine {
     }
 
     /**
-     * Finds the quarantined tails in a directory that end with the given last frame of a log.
-     * Returns the first index of the longest one, or {@code Long.MAX_VALUE} if there is none. The
-     * last records are compared too, because the same index and term can recur with different
+     * Finds the quarantined log tails in a directory that end with the given last frame of a log.
+     * Returns the first frame index of the longest one, or {@code Long.MAX_VALUE} if there is none.
+     * The last records are compared too, because the same index and term can recur with different
      * content after a restore or a rollback.
      */
     private static long firstKept(Path directory, LogFrame last, LogFrame lastRecord) {
@@ -221,8 +227,8 @@ public final class QuarantineDirectory implements Quarantine {
     }
 
     /**
-     * Raises the alarm and returns the exception for a tail that cannot be stored. The error is
-     * logged once per tail.
+     * Raises the alarm for a full quarantine, and returns the exception for a truncated log tail
+     * that cannot be stored. The error is logged once per log tail.
      */
     private WaystationException refused(String name, String reason) {
         String message = "No room in " + directory + " for " + name + ": " + reason;
@@ -246,7 +252,7 @@ public final class QuarantineDirectory implements Quarantine {
         alarms.raise(new ReplicaAlarm(FULL_ALARM, subject, 0, message), FULL_ALARM_MS);
     }
 
-    /** Returns the quarantined tails, sorted by file name. */
+    /** Returns the quarantined log tails, sorted by file name. */
     public List<QuarantinedTail> list() {
         try {
             List<QuarantinedTail> tails = new ArrayList<>();

@@ -8,7 +8,10 @@ import io.waystation.wire.jms.JmsFields;
 import java.io.IOException;
 import java.util.function.Predicate;
 
-/** A tail or a store in the quarantine. Thread-safe; methods block on the disk. */
+/**
+ * A truncated log tail or a retained store in the node's quarantine. Thread-safe; methods block on
+ * the disk.
+ */
 interface QuarantineEntry {
     String id();
 

@@ -46,12 +46,12 @@ public record QuarantinedTail(
         long firstTimeMs,
         long lastTimeMs,
         long bytes) {
-    /** The file name suffix of a tail. */
+    /** The suffix of a file that holds a truncated log tail. */
     static final String SUFFIX = ".tail";
 
     static final int HEADER_LENGTH = 3 * Long.BYTES + Integer.BYTES;
 
-    private static final long MAGIC = 0x57_53_54_41_49_4C_30_31L; // WSTAIL01
+    private static final long MAGIC = 0x57_53_54_41_49_4C_30_31L; // "WSTAIL01" in ASCII
     private static final int CHECKED_HEADER_LENGTH = 3 * Long.BYTES;
     private static final int CHECKED_FRAME_LENGTH = 2 * Long.BYTES + 1 + Integer.BYTES;
     private static final int FRAME_HEADER_LENGTH = CHECKED_FRAME_LENGTH + Integer.BYTES;
@@ -111,7 +111,7 @@ public record QuarantinedTail(
     }
 
     /**
-     * Passes the tail's frames to a visitor in order.
+     * Passes the frames of this truncated log tail to a visitor in order.
      *
      * @param frames the visitor, which returns false to stop
      * @throws IOException if the file cannot be read or is corrupt; the frames before the error
@@ -123,7 +123,10 @@ public record QuarantinedTail(
         }
     }
 
-    /** Returns the last frame with a record in a file; null if the file is damaged. */
+    /**
+     * Returns the last frame in a quarantine file that contains a record, or null if the file is
+     * damaged.
+     */
     static @Nullable LogFrame lastRecord(Path path) {
         AtomicReference<@Nullable LogFrame> last = new AtomicReference<>();
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {

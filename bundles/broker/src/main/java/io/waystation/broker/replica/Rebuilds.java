@@ -27,7 +27,10 @@ public final class Rebuilds {
         this.copies = copies;
     }
 
-    /** Sets the callback that reopens the group on the copy. Without one, nothing is rebuilt. */
+    /**
+     * Sets the callback that reopens the group with the downloaded copy of the master's store.
+     * Without a callback, the replica is never rebuilt.
+     */
     public void whenRebuilt(Runnable callback) {
         whenRebuilt = callback;
     }
@@ -52,12 +55,18 @@ public final class Rebuilds {
         rebuildStopped(master, false);
     }
 
-    /** Rebuilds a stopped replica whose store is damaged. That store is always retained. */
+    /**
+     * Rebuilds a stopped replica whose store is damaged. The damaged store is always kept in the
+     * quarantine.
+     */
     public void rebuildDamaged(NodeId master) {
         rebuildStopped(master, true);
     }
 
-    /** Reopens a stopped replica on its own store, because no peer can provide a copy. */
+    /**
+     * Cancels the rebuild and reopens the stopped replica with its existing store. Used when no
+     * peer can provide a copy.
+     */
     public void abandon() {
         Runnable reopen = whenRebuilt;
         if (reopen != null) {

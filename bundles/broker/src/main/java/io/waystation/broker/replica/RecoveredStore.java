@@ -22,8 +22,8 @@ public final class RecoveredStore {
     private RecoveredStore() {}
 
     /**
-     * Commits the log if the store has the recovery marker, and otherwise does nothing. Call before
-     * the store is opened. Idempotent.
+     * Commits the store's entire log if {@code cluster recover} has left its marker file, and
+     * otherwise does nothing. Must be called before the store is opened. Idempotent.
      */
     public static void complete(GroupStoreProvider stores, GroupName group, Path directory) {
         Path marker = directory.resolve(QuorumRecovery.COMMIT_MARKER);

@@ -30,8 +30,8 @@ public final class ReplicaDirectory {
     private final ReplicaIdentity identity;
 
     /**
-     * Starts a new incarnation of the replica: loads or creates its identity, and durably removes
-     * the clean-shutdown marker.
+     * Loads or creates the replica's identity when the replica starts, and durably removes the
+     * clean-shutdown marker.
      *
      * @param directory the directory of the open store
      * @param forcesToDevice whether data that the store reports as durable survives a power failure

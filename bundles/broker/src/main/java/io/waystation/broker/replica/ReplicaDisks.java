@@ -51,7 +51,7 @@ public final class ReplicaDisks implements AutoCloseable {
         channel = transport.open("disk/" + setup.group(), new Listener());
     }
 
-    /** Measures the file system of a directory. */
+    /** Returns the total and usable space of the file system that contains a directory. */
     public static DiskUsage usageOf(Path directory) {
         try {
             FileStore disk = Files.getFileStore(directory);
@@ -65,8 +65,8 @@ public final class ReplicaDisks implements AutoCloseable {
     }
 
     /**
-     * Reports this replica's disk, and on the master passes the slaves' reports to retention. Call
-     * it periodically.
+     * Sends this replica's disk usage to the other replicas. On the master, it also passes the
+     * usage of the fullest in-sync replica's disk to retention. Must be called periodically.
      */
     public void exchange() {
         DiskUsage own = setup.disk().get();

@@ -65,7 +65,10 @@ public final class RestoredStore {
         }
     }
 
-    /** Reads the whole file first, so that no frame of a damaged one is applied. */
+    /**
+     * Verifies the whole restore log before it is replayed, so that no frame of a damaged file is
+     * applied.
+     */
     private static void verify(Path directory) {
         try {
             RestoreLog.read(directory, _ -> {});

@@ -9,14 +9,17 @@ import java.util.Locale;
  * A store directory that no replica uses any more, and that stays in the quarantine until an
  * operator removes it.
  *
- * @param id unique among the quarantine entries of this node
- * @param detail why it was retained, in English; empty if that was not recorded
- * @param retainedAtMs epoch milliseconds
+ * @param id an id that is unique among the quarantine entries of this node
+ * @param detail why the store was retained, in English; empty if that was not recorded
+ * @param retainedAtMs the time at which the store was retained, in milliseconds since the epoch
  */
 public record RetainedStore(
         String id, GroupName group, Cause cause, String detail, long retainedAtMs, Path directory) {
 
-    /** The reason why a store was retired. The names are part of the directory names. */
+    /**
+     * The reason why a store was moved to the quarantine. The constant names are part of the
+     * directory names.
+     */
     public enum Cause {
         /** The replica was removed from this node, or its group was deleted. */
         REMOVED,
@@ -24,9 +27,9 @@ public record RetainedStore(
         LEFT,
         /** The store failed a checksum, or did not open. */
         DAMAGED,
-        /** A copy of the master's store replaced it. */
+        /** The store was replaced with a copy of the master's store. */
         REBUILT,
-        /** A snapshot of the other site replaced it. */
+        /** The store was replaced with a snapshot from the other disaster-recovery site. */
         RESEEDED;
 
         /** Returns the name in lower case. */

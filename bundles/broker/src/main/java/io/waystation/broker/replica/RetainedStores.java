@@ -106,8 +106,8 @@ public final class RetainedStores {
     }
 
     /**
-     * Returns the same as {@link #list}, plus the directories that hold only the tails of a removed
-     * store.
+     * Returns the stores of {@link #list}, plus the directories of removed stores that still
+     * contain quarantined log tails.
      */
     List<RetainedStore> directories() {
         List<RetainedStore> found = new ArrayList<>();
@@ -132,8 +132,8 @@ public final class RetainedStores {
     }
 
     /**
-     * Returns whether a seed from the other site is being installed. The old store is then only
-     * temporarily in the seed directory.
+     * Returns whether a snapshot from the other disaster-recovery site is being installed. The old
+     * store is then only temporarily in the {@code GROUP.dr} directory.
      */
     private static boolean isSwapping(Path seedDirectory) {
         try {
@@ -162,7 +162,7 @@ public final class RetainedStores {
     }
 
     /**
-     * Deletes a retained store permanently. Quarantined tails in its directory are separate
+     * Deletes a retained store permanently. Quarantined log tails in its directory are separate
      * quarantine entries and are not deleted. An interrupted call can be repeated.
      */
     public void remove(RetainedStore store) {
@@ -180,8 +180,9 @@ public final class RetainedStores {
     }
 
     /**
-     * Records the retention time of a store that has no reason file. Call before opening the store,
-     * which changes the directory's modification time.
+     * Saves the time at which a store was quarantined, if no file records it yet. Must be called
+     * before the store is opened, because opening changes the directory's modification time, which
+     * is otherwise used as that time.
      */
     void pinTime(RetainedStore store) {
         Path file = store.directory().resolve(DETAIL);
@@ -200,7 +201,7 @@ public final class RetainedStores {
         return name.matches(GROUP);
     }
 
-    /** Deletes the directory of a removed store if no quarantined tail is left in it. */
+    /** Deletes the directory of a removed store if no quarantined log tail is left in it. */
     static void prune(Path directory) throws IOException {
         Path tails = directory.resolve(QuarantineDirectory.NAME);
         if (children(directory).stream().allMatch(tails::equals)
@@ -219,7 +220,10 @@ public final class RetainedStores {
         Files.deleteIfExists(path);
     }
 
-    /** Returns the sorted entries of a directory; none for a file or a missing path. */
+    /**
+     * Returns the sorted entries of a directory, or an empty list if the path is a file or does not
+     * exist.
+     */
     static List<Path> children(Path directory) {
         if (!Files.isDirectory(directory)) {
             return List.of();

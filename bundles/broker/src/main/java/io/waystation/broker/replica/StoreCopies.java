@@ -34,8 +34,8 @@ public final class StoreCopies implements AutoCloseable {
     private static final String OUTGOING = "outgoing";
 
     /**
-     * The capacity of the task queue. It must hold one window of incoming chunk requests and one
-     * window of incoming chunks.
+     * The capacity of the task queue. It must hold the in-flight chunk requests of a node that
+     * downloads from this one, plus the in-flight chunks of this node's own download.
      */
     private static final int TASKS_MAX = 64;
 
@@ -80,8 +80,8 @@ public final class StoreCopies implements AutoCloseable {
     }
 
     /**
-     * Installs an accepted copy, and deletes the remains of any other. Call before the store is
-     * opened.
+     * Replaces the store with a downloaded copy if that copy was {@linkplain #accept accepted}, and
+     * deletes the files of any other download. Must be called before the store is opened.
      *
      * @throws WaystationException ({@code FATAL}) if the installation fails
      */
@@ -91,8 +91,8 @@ public final class StoreCopies implements AutoCloseable {
     }
 
     /**
-     * Returns whether every record of the old store is in the new store or a quarantined tail, or
-     * has expired.
+     * Returns whether every record of the old store is in the new store or in a quarantined log
+     * tail, or has been deleted by retention.
      */
     private static boolean isRedundant(
             GroupStoreProvider stores, GroupName group, Path oldDirectory, Path directory) {

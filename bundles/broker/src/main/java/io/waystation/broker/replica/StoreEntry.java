@@ -31,13 +31,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A retained store in the quarantine. It is open only during a read. Its first use starts a
- * background pass that builds its {@link StoreIndex}.
+ * A retained store in the quarantine. The store is open only during a read. Its first use starts a
+ * background scan that builds its {@link StoreIndex}.
  */
 final class StoreEntry implements QuarantineEntry {
     /**
-     * How long a request waits for the index. It is well below the caller's timeout, and indexing
-     * continues afterwards.
+     * How long a request waits for the store's {@link StoreIndex} to be built. It is well below the
+     * caller's timeout, and indexing continues afterwards.
      */
     private static final long INDEX_WAIT_NS = TimeUnit.SECONDS.toNanos(20);
 
@@ -169,7 +169,7 @@ final class StoreEntry implements QuarantineEntry {
         }
     }
 
-    /** Ends the background pass, and refuses further reads. */
+    /** Cancels the background indexing of this store, and refuses further reads. */
     void cancel() {
         isCancelled = true;
     }

@@ -50,7 +50,7 @@ final class StoreIndex {
     private long damagedFrames;
 
     /**
-     * Reads a whole store.
+     * Builds the index by reading the entire store.
      *
      * @throws CancellationException once {@code isCancelled} returns true
      */
@@ -71,8 +71,8 @@ final class StoreIndex {
     }
 
     /**
-     * Scrubs the store before it is read, because LMDB can abort the process on a damaged page that
-     * the scrub has not isolated.
+     * Verifies the store's checksums before it is read, so that damaged pages are isolated. LMDB
+     * can abort the process if it reads a damaged page.
      */
     private static void isolateDamage(GroupStore store, BooleanSupplier isCancelled) {
         try {

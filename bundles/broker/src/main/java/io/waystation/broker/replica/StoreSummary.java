@@ -37,7 +37,10 @@ record StoreSummary(
         return new StoreSummary(Term.NONE, 0, 0, KeptTail.UNKNOWN, List.of(), problem);
     }
 
-    /** Returns null if the directory has no usable summary. */
+    /**
+     * Loads the cached summary from a retained store's directory, or returns null if there is no
+     * usable one.
+     */
     static @Nullable StoreSummary load(Path directory) {
         try {
             String[] lines = Files.readString(directory.resolve(FILE)).split("\n", LINES);

@@ -45,10 +45,10 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
     }
 
     /**
-     * Reads a tail's JMS messages as {@link io.waystation.spi.replication.GroupQuarantines#readJms}
-     * specifies.
+     * Reads the JMS messages in a quarantined log tail, as {@link
+     * io.waystation.spi.replication.GroupQuarantines#readJms} specifies.
      *
-     * @param envelopes returns false to stop
+     * @param envelopes receives each message's envelope, and returns false to stop reading
      */
     public static void readJms(QuarantinedTail tail, Predicate<JmsFields> envelopes)
             throws IOException {
@@ -96,12 +96,18 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
         }
     }
 
-    /** Returns the context file of a tail's file; most tails have none. */
+    /**
+     * Returns the path of the file that holds the earlier records that a quarantined log tail's JMS
+     * messages need. For most log tails this file does not exist.
+     */
     public static Path contextFile(Path tail) {
         return tail.resolveSibling(tail.getFileName() + ".context");
     }
 
-    /** Returns the frames of a log that make up the context of its tail. */
+    /**
+     * Returns the earlier log frames that hold parts of the JMS messages in a log tail that is
+     * being truncated.
+     */
     static Iterable<LogFrame> context(MessageLog log, Iterable<LogFrame> tail) {
         SortedSet<Long> needed = new TreeSet<>();
         TailMessages messages =

@@ -24,8 +24,8 @@ final class HostedLogSource implements LogSource, TrimHold {
     private final SeedDirectory directory;
 
     /**
-     * The oldest position that the mirror needs. It is 0, which keeps the whole log, until the link
-     * reports the mirror's position.
+     * The oldest log position that the disaster-recovery mirror needs. It is 0, which keeps the
+     * whole log, until the mirror's position is known.
      */
     private volatile long retainedPosition;
 
@@ -39,7 +39,8 @@ final class HostedLogSource implements LogSource, TrimHold {
         try {
             access.get().state().whenMovedFrom(after.position()).get(waitMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException noRecord) {
-            // No new record arrived. Read anyway, because that verifies the mirror's position.
+            // No new record arrived. Read the log anyway, because the read also verifies that the
+            // mirror's position matches this log.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new WaystationException(

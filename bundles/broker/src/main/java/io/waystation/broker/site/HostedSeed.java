@@ -25,7 +25,10 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 
-/** Checks and performs the steps that replace a stale replica's data. Thread-safe. */
+/**
+ * Replaces the data of a stale replica at a disaster-recovery site with a snapshot of the primary
+ * site, and checks the preconditions of each step. Thread-safe.
+ */
 final class HostedSeed implements MirrorSeed {
     private static final Logger LOG = LoggerFactory.getLogger(HostedSeed.class);
 
@@ -74,8 +77,8 @@ final class HostedSeed implements MirrorSeed {
     }
 
     /**
-     * Quarantines the divergent tail. Returns false if that fails and the whole store must be
-     * retained instead, which needs no extra space.
+     * Quarantines the log records that only this site has. Returns false if that fails; the whole
+     * store must then be retained instead, which needs no extra space.
      */
     private boolean quarantineTail(OpenReplica replica) {
         requireReplaceable(replica);
@@ -170,7 +173,10 @@ final class HostedSeed implements MirrorSeed {
         host.openBroker();
     }
 
-    /** Returns whether the log still has every record from the point of divergence on. */
+    /**
+     * Returns whether the log still contains every record since it diverged from the other site's
+     * log.
+     */
     private static boolean hasCompleteTail(OpenReplica replica) {
         SiteEntry entry = replica.state().entry();
         return !entry.isStale()
@@ -199,8 +205,9 @@ final class HostedSeed implements MirrorSeed {
     }
 
     /**
-     * Carries the controller's strategy epoch over to the snapshot's log. All replicas restart that
-     * epoch from the snapshot.
+     * Copies the replica's strategy epoch, which records the group's current replication strategy,
+     * into the metadata of the snapshot's log. On all replicas, that epoch then starts at the end
+     * of the snapshot.
      */
     private void continueStrategyEpoch(MessageLog log) {
         ReplicaEra era = ReplicaEra.of(directory.savedMeta());
@@ -217,8 +224,9 @@ final class HostedSeed implements MirrorSeed {
     }
 
     /**
-     * Checks that a replica is stale or empty. It is empty if its disk was replaced during a
-     * seeding.
+     * Checks that a replica's data may be replaced, which requires it to be marked as stale or to
+     * be empty. It is empty if its disk was replaced while this site was being reinitialized from a
+     * snapshot.
      */
     private static void requireReplaceable(OpenReplica replica) {
         Check.input(

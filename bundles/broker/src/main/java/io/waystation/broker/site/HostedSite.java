@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The disaster-recovery link's view of one replica, which stays valid across restarts of its
- * broker. Thread-safe.
+ * Gives disaster-recovery mirroring access to one replica. It stays valid across restarts of the
+ * replica's broker. Thread-safe.
  */
 public final class HostedSite implements SiteGroup {
     private final Options options;
@@ -50,7 +50,10 @@ public final class HostedSite implements SiteGroup {
         void openBroker();
     }
 
-    /** Creates the view and loads the progress of an unfinished seeding, if there is one. */
+    /**
+     * Creates the instance, and loads the progress of an unfinished snapshot installation, if there
+     * is one.
+     */
     public HostedSite(
             Options options, GroupStoreProvider stores, ClusterFeatures features, Host host) {
         this.options = options;
@@ -73,7 +76,10 @@ public final class HostedSite implements SiteGroup {
         access.set(replica);
     }
 
-    /** Waits until the link no longer uses the store. Call it before the broker is closed. */
+    /**
+     * Waits until disaster-recovery mirroring no longer uses the store. Must be called before the
+     * broker is closed.
+     */
     public void closing() {
         access.set(null);
     }

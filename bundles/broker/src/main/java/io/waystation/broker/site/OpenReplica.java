@@ -37,9 +37,10 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * A replica while its store is open. Thread-safe; the caller keeps the store open during a call.
+ * The parts of an open replica that disaster-recovery mirroring uses. Thread-safe; the caller must
+ * keep the store open during a call.
  *
- * @param address {@code host:port} for clients
+ * @param address the {@code host:port} that clients connect to
  */
 public record OpenReplica(
         SiteGate site,
@@ -78,8 +79,9 @@ public record OpenReplica(
         }
         MessageLog log = store.log();
         if (after.position() == 0) {
-            // Serve the log from its start only if it is still in its first site epoch. A mirror
-            // that replayed earlier epochs could briefly become a primary.
+            // Serve the log from its start only if the primary site has never changed, that is, in
+            // the first site epoch. A mirror that replayed the records of earlier epochs could
+            // briefly become a primary.
             return state().epoch().position() == 0
                     ? readFrom(1, end, bytesMax)
                     : empty(LogSource.Match.UNAVAILABLE);
@@ -202,7 +204,10 @@ public record OpenReplica(
         }
     }
 
-    /** Returns the frames of a stale log that the other site lacks, without the final marker. */
+    /**
+     * Returns the frames of this stale log that the other site lacks. The final record, which marks
+     * the log as stale, is excluded.
+     */
     Iterable<LogFrame> divergentTail() {
         long first = firstDivergentIndex();
         if (first < 0) {
@@ -217,7 +222,8 @@ public record OpenReplica(
     }
 
     /**
-     * Returns the first frame that the other site lacks, or -1 if that is not known for certain.
+     * Returns the index of the first log frame that the other disaster-recovery site lacks, or -1
+     * if that is not known for certain.
      */
     long firstDivergentIndex() {
         long divergence = state().entry().divergence();

@@ -15,7 +15,10 @@ final class ReplicaAccess {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private volatile @Nullable OpenReplica replica;
 
-    /** Replaces the replica once no call uses the previous one. */
+    /**
+     * Sets the open replica, or null if it is closed. Blocks until no call is using the previous
+     * replica's store.
+     */
     void set(@Nullable OpenReplica next) {
         lock.writeLock().lock();
         try {

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The directory {@code GROUP.dr} next to a replica's store. It holds the incoming and outgoing
- * snapshots, the old store while it is being replaced, and the file {@code seed} with the progress
- * of a seeding.
+ * The directory {@code GROUP.dr} next to a replica's store, used to initialize a disaster-recovery
+ * mirror from a snapshot. It holds the incoming and outgoing snapshots, the old store while it is
+ * being replaced, and the file {@code seed}, which records the progress of the replacement.
  */
 final class SeedDirectory {
     private static final String VERSION = "1";
@@ -38,10 +38,11 @@ final class SeedDirectory {
     private final Path root;
 
     /**
-     * The file {@code seed}: the format version and these fields, separated by spaces.
+     * The progress of a snapshot installation. The file {@code seed} holds the format version and
+     * these fields, separated by spaces.
      *
-     * @param term the last term of the retired replica
-     * @param keepsOldData whether the replaced store goes to the quarantine
+     * @param term the replica's last term before it was closed for the replacement
+     * @param keepsOldData whether the replaced store is moved to the quarantine
      */
     record Marker(MirrorSeed.Phase phase, long snapshotId, Term term, boolean keepsOldData) {
         static final Marker NONE = new Marker(MirrorSeed.Phase.NONE, 0, Term.NONE, false);
@@ -96,7 +97,7 @@ final class SeedDirectory {
                                 root.resolve("seed"), line.getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Returns a place for log metadata that must survive the replacement of the store. */
+    /** Returns the storage for log metadata that must survive the replacement of the store. */
     LogMeta savedMeta() {
         return new LogMeta() {
             @Override
@@ -148,9 +149,10 @@ final class SeedDirectory {
     }
 
     /**
-     * Makes the incoming snapshot the store. After a crash at any step, another call completes it.
+     * Replaces the store with the incoming snapshot. After a crash at any step, another call
+     * completes the replacement.
      *
-     * @return where the old store is, if it is kept
+     * @return the directory of the old store, which exists only if that store is kept
      */
     Path swap(Marker marker) {
         Path replaced = root.resolve("replaced-" + Long.toHexString(marker.snapshotId));

@@ -1,4 +1,7 @@
-/** The broker's implementation of the site SPI: reading the log, and seeding from a snapshot. */
+/**
+ * The broker's implementation of the disaster-recovery SPI: it reads the log for a mirror site, and
+ * initializes a mirror from a snapshot.
+ */
 @NullMarked
 package io.waystation.broker.site;
 

@@ -27,8 +27,8 @@ public final class LatencyHistogram {
     }
 
     /**
-     * Returns the sum, then each bucket's upper bound and count, separated by spaces. Times are in
-     * microseconds; the last bound is {@code Infinity}.
+     * Encodes the histogram as text: the sum of all durations, then each bucket's upper bound and
+     * count, separated by spaces. Times are in microseconds; the last bound is {@code Infinity}.
      */
     public String encode() {
         StringBuilder text = new StringBuilder().append(sumUs.sum());

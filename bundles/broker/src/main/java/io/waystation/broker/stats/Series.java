@@ -26,7 +26,10 @@ public final class Series {
         return total.sum();
     }
 
-    /** Takes a sample. */
+    /**
+     * Saves the current total as a sample, from which the counts for recent time windows are
+     * computed.
+     */
     synchronized void tick() {
         long now = total.sum();
         byTick[ticks % TICKS] = now;
@@ -41,8 +44,8 @@ public final class Series {
     }
 
     /**
-     * Returns the count between the last two samples, about ten seconds, or the total if there are
-     * fewer than two.
+     * Returns the number of events between the last two samples, which are about ten seconds apart.
+     * Returns the total if there are fewer than two samples.
      */
     public synchronized long lastTick() {
         return ticks < 2 ? total() : byTick[(ticks - 1) % TICKS] - byTick[(ticks - 2) % TICKS];
@@ -52,7 +55,7 @@ public final class Series {
         return total() - oldest(byTick, ticks);
     }
 
-    /** Returns the count in the last ten to twenty minutes. */
+    /** Returns the number of events in a window that covers the last ten to twenty minutes. */
     public synchronized long lastTenMinutes() {
         int tens = samples(ticks, TICKS_PER_TEN_MINUTES);
         return total() - (tens < 2 ? 0 : byTenMinutes[(tens - 2) % TEN_MINUTES]);
@@ -66,7 +69,10 @@ public final class Series {
         return total() - oldest(byHour, samples(ticks, TICKS_PER_TEN_MINUTES * TEN_MINUTES));
     }
 
-    /** Returns the rates per second of the last ten seconds, minute and ten minutes. */
+    /**
+     * Returns the number of events per second, averaged over the last ten seconds, the last minute
+     * and the last ten minutes.
+     */
     String rates() {
         return String.format(
                 Locale.ROOT,

@@ -199,8 +199,8 @@ final class GroupEngineTest {
         group.executor.run();
         assertEquals(List.of("refused NOT_MASTER"), group.drainEvents());
 
-        // After the tail is truncated and mastership returns, offsets and topics continue from the
-        // committed state.
+        // Truncate the uncommitted log entries and make the replica master again. Offsets and
+        // topics must then continue from the committed state.
         group.store.log().truncateSuffix(committed);
         group.store.log().hold(false);
         group.started();

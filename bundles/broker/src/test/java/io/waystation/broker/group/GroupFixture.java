@@ -60,8 +60,8 @@ public final class GroupFixture
                 PendingListener,
                 RetentionListener {
     /**
-     * Delay levels of 1, 5 and 10 s, a maximum delay of one day, a copy quota of 4 KiB and at most
-     * two transaction checks.
+     * The test settings for delayed and transactional messages: delay levels of 1, 5 and 10 s, a
+     * maximum delay of one day, a copy quota of 4 KiB and at most two transaction checks.
      */
     static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(
@@ -350,7 +350,7 @@ public final class GroupFixture
 
     @Override
     public void onArrival(long queue) {
-        // Arrivals are not recorded by this fixture.
+        // This fixture does not record message arrivals.
     }
 
     @Override

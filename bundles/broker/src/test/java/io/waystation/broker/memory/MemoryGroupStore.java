@@ -61,8 +61,8 @@ public final class MemoryGroupStore implements GroupStore {
     }
 
     /**
-     * Returns a store with the same log and nothing applied, as on a node that has lost all derived
-     * state.
+     * Returns a store that has the same log but has applied none of its records, like a node that
+     * has lost all state derived from the log.
      */
     public MemoryGroupStore withLogOnly() {
         return new MemoryGroupStore(log);

@@ -100,7 +100,7 @@ public final class MemoryLog implements MessageLog {
 
     @Override
     public void truncatePrefix(long firstIndexKept) {
-        // Tests are small, so nothing is deleted.
+        // Never trim the log, because test logs are small.
     }
 
     @Override

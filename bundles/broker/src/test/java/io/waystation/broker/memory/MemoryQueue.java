@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
-/** An in-memory queue index. Adding a message with an offset gap fails. */
+/**
+ * An in-memory queue index. Adding a message fails unless its offset directly follows the previous
+ * one.
+ */
 final class MemoryQueue implements QueueIndex {
     private final List<Entry> entries = new ArrayList<>();
     private final BooleanSupplier inMemory;

@@ -71,8 +71,8 @@ import java.util.stream.Collectors;
  */
 public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     /**
-     * Short delays keep the tests fast. The high transaction check limit keeps a slow test from
-     * losing a half message.
+     * The test settings for delayed and transactional messages. Short delays keep the tests fast.
+     * The high transaction check limit keeps a slow test from losing a half message.
      */
     static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(
@@ -85,7 +85,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     public static final long WAIT_S = 180;
 
     /**
-     * The longest long-poll timeout that the broker allows, so that the awaited event occurs first.
+     * The longest long-poll timeout that the broker allows. Tests use it so that a poll does not
+     * time out before the expected event occurs.
      */
     static final long HOLD_MS = 60_000;
 
@@ -223,7 +224,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
         @Override
         public void leave() {
-            // This stub never joins, so there is nothing to leave.
+            // This stub never joins a controller session, so there is nothing to close.
         }
     }
 

@@ -82,9 +82,11 @@ final class Bridge {
     }
 
     /**
-     * Imports a bounded batch of messages and returns whether it made progress.
+     * Imports a bounded batch of messages from the RocketMQ topic into the JMS destination, and
+     * returns whether it made progress.
      *
-     * @param publish stores a message; returns false while the destination is full
+     * @param publish stores a message in the destination; returns false while the destination is
+     *     full
      */
     boolean importSlice(Predicate<JmsFields> publish, WorkBudget budget) {
         boolean hasProgressed = false;
@@ -109,7 +111,10 @@ final class Bridge {
         return hasProgressed;
     }
 
-    /** Exports a bounded batch of messages and returns whether any were available. */
+    /**
+     * Exports a bounded batch of JMS messages to the RocketMQ topic, and returns whether any
+     * messages were available.
+     */
     boolean exportSlice(WorkBudget budget) {
         if (subscription.counters().depth() == subscription.counters().scheduled()) {
             return false;

@@ -21,7 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** All links between destinations and RocketMQ topics. */
+/** Manages all bridges, each of which links a JMS destination to a RocketMQ topic. */
 public final class Bridges {
     private static final String ALARM = "JMS_BRIDGE_BROKEN";
     private static final long ALARM_MS = 5_000;
@@ -34,9 +34,10 @@ public final class Bridges {
     private final LinkedHashMap<Destination, Bridge> bridges = new LinkedHashMap<>();
 
     /**
-     * Loads the links.
+     * Loads the stored bridges.
      *
-     * @param publish stores an imported message; returns false while its destination is full
+     * @param publish stores a message imported from a RocketMQ topic; returns false while its JMS
+     *     destination is full
      * @param isInOtherGroup tests whether a topic exists in another broker group
      */
     public Bridges(
@@ -62,7 +63,10 @@ public final class Bridges {
         return bridges.values().stream().anyMatch(bridge -> bridge.topicName().equals(topic));
     }
 
-    /** Returns the name of a destination's topic; empty if it has none. */
+    /**
+     * Returns the name of the RocketMQ topic that a JMS destination is linked to, or an empty
+     * string if it is not linked.
+     */
     public String topicOf(@Nullable Destination destination) {
         Bridge bridge = bridges.get(destination);
         return bridge == null ? "" : bridge.topicName();
@@ -91,7 +95,10 @@ public final class Bridges {
         }
     }
 
-    /** Links a destination to a topic, which is created if necessary; an empty name unlinks it. */
+    /**
+     * Links a JMS destination to a RocketMQ topic, which is created if necessary. An empty topic
+     * name removes the destination's link.
+     */
     public void link(Destination destination, String topic) {
         if (!topic.equals(topicOf(destination))) {
             Bridge previous = bridges.remove(destination);
@@ -115,8 +122,8 @@ public final class Bridges {
     }
 
     /**
-     * Transfers a bounded batch of messages in both directions and returns whether it made
-     * progress.
+     * Transfers a bounded batch of messages in both directions between the linked JMS destinations
+     * and RocketMQ topics. Returns whether it made progress.
      */
     public boolean pump() {
         WorkBudget budget = new WorkBudget();
@@ -138,7 +145,10 @@ public final class Bridges {
         return !log.isReserveFullFor(budget.spent()) && hasProgressed;
     }
 
-    /** Returns the log position of the oldest message that waits to be imported. */
+    /**
+     * Returns the log position of the oldest RocketMQ message that has not yet been imported into
+     * JMS.
+     */
     public long firstNeeded() {
         return bridges.values().stream()
                 .mapToLong(bridge -> bridge.firstNeeded(log.state()))

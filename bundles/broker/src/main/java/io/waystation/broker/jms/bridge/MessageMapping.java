@@ -31,7 +31,7 @@ import java.util.zip.Inflater;
  * Converts between JMS envelopes and RocketMQ messages, as {@code docs/jms-broker.md} describes.
  */
 final class MessageMapping {
-    /** The largest body that RocketMQ clients exchange. */
+    /** The maximum size of a message body that RocketMQ clients send or receive. */
     static final int BODY_BYTES_MAX = 4 << 20;
 
     /**
@@ -49,15 +49,16 @@ final class MessageMapping {
     private MessageMapping() {}
 
     /**
-     * Returns whether the bridge exported the message. Messages from clients always have a non-zero
-     * source port.
+     * Returns whether a RocketMQ message was exported from JMS by a bridge. Exported messages have
+     * source port 0, whereas messages from clients always have a non-zero source port.
      */
     static boolean isExported(StoredMessage message) {
         return message.bornHost().port() == 0 && message.property(BODY_TYPE) != null;
     }
 
     /**
-     * Converts a message to a JMS envelope that contains the complete body, regardless of its size.
+     * Converts a RocketMQ message to a JMS envelope that contains the complete body, regardless of
+     * its size.
      */
     static JmsFields toJms(StoredMessage message, JmsAddress destination) {
         Map<String, String> source = MessageProperties.toMap(message.propertiesBytes());

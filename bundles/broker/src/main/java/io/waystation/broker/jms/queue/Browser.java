@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads messages without consuming them. */
+/** Reads the messages of a JMS queue without consuming them. */
 public final class Browser {
     private static final int SLICE_ROWS = 1024;
     private static final int DEFAULT_PAGE_SIZE = 100;
@@ -59,7 +59,10 @@ public final class Browser {
         return slice.size() < SLICE_ROWS ? response : response.with(JmsField.CURSOR, next);
     }
 
-    /** Returns the available message at a cursor, or null if it has left the queue. */
+    /**
+     * Returns the available message with the given sort key ({@code cursor}), or null if that
+     * message has left the queue.
+     */
     public @Nullable QueuedMessage at(Subscription queue, long cursor) {
         Row row = store.rows().get(Table.AVAILABLE.key(queue.id(), cursor));
         return row == null ? null : QueuedMessage.read(row);

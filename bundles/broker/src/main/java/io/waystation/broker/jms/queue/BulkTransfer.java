@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * One bounded step of a purge, move or retry. The operation covers the scheduled and available
- * messages that arrived before its first step. The client passes the progress back in a
- * continuation token, so the broker keeps no state.
+ * Executes one bounded step of a bulk operation that purges, moves or retries JMS messages. The
+ * operation covers the scheduled and available messages that arrived before its first step. The
+ * client passes the progress back in a continuation token, so the broker keeps no state.
  */
 public final class BulkTransfer {
     private static final int SLICE_ROWS = 1024;
@@ -70,8 +70,8 @@ public final class BulkTransfer {
     }
 
     /**
-     * Moves messages back to the subscription they came from. A message stays if that subscription
-     * has been deleted.
+     * Moves each message back to the subscription from which it was dead-lettered or moved. A
+     * message stays in place if that subscription has been deleted.
      */
     public JmsFields retry() {
         return run(

@@ -38,10 +38,10 @@ public final class Catalog {
     private final Map<String, UserQuota> quotas = new HashMap<>();
     private long selectorChars;
 
-    /** Deleted subscriptions that may still have messages. */
+    /** The ids of deleted subscriptions whose messages may not all have been removed yet. */
     final Deque<Long> deleted = new ArrayDeque<>();
 
-    /** Loads the catalog. */
+    /** Loads the destinations and subscriptions from the stored rows. */
     public Catalog(Rows rows, boolean createsOnFirstUse) {
         this.rows = rows;
         this.createsOnFirstUse = createsOnFirstUse;
@@ -154,7 +154,10 @@ public final class Catalog {
         return byKey.get(key);
     }
 
-    /** Creates a subscription, replacing an idle one with the same key. */
+    /**
+     * Creates a subscription to a topic. An existing subscription with the same key is replaced,
+     * provided that it has no consumers.
+     */
     public Subscription subscribe(Destination topic, SubscriptionSpec spec) {
         Limit.SUBSCRIPTIONS.check(subscriptions.size() + 1L);
         Limit.TOPIC_SUBSCRIPTIONS.check(topic.subscriptions.size() + 1L);

@@ -38,7 +38,7 @@ public final class Counters {
         return depth;
     }
 
-    /** Returns the size of the messages counted by {@link #depth}. */
+    /** Returns the total size in bytes of the messages counted by {@link #depth}. */
     public long bytes() {
         return bytes;
     }

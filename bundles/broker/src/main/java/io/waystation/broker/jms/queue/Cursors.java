@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Opens {@linkplain Cursor cursors} and loads messages into their in-memory windows. All windows
- * share a fixed total capacity.
+ * Opens {@linkplain Cursor cursors}, each of which caches the next messages of a subscription in an
+ * in-memory window, and fills those windows. All windows share a fixed total capacity.
  */
 public final class Cursors {
     private static final int SLOTS = 1 << 17;
@@ -34,7 +34,9 @@ public final class Cursors {
         this.payloads = payloads;
     }
 
-    /** Registers a consumer and returns its cursor. */
+    /**
+     * Registers a consumer of a subscription, and returns the cursor for the consumer's selector.
+     */
     public Cursor open(Subscription subscription, Selector selector) {
         Cursor cursor = subscription.cursors.get(selector);
         if (cursor == null) {
@@ -50,7 +52,7 @@ public final class Cursors {
         return cursor;
     }
 
-    /** Unregisters a consumer. */
+    /** Unregisters one of the consumers that use a cursor. */
     public void close(Cursor cursor) {
         cursor.subscription.consumers--;
         if (--cursor.consumers == 0) {
@@ -63,7 +65,8 @@ public final class Cursors {
     }
 
     /**
-     * Scans the next batch of stored messages and adds the matching ones to the window.
+     * Scans the subscription's next batch of stored messages, and adds those that match the
+     * cursor's selector to its in-memory window.
      *
      * @return false if there is nothing to scan or the window is more than half full
      */
@@ -91,7 +94,10 @@ public final class Cursors {
         return true;
     }
 
-    /** Returns whether a stored message matches; a damaged one matches only the empty selector. */
+    /**
+     * Returns whether a stored message matches a selector. A damaged message matches only the empty
+     * selector.
+     */
     boolean matches(Selector selector, QueuedMessage message, WorkBudget budget) {
         if (selector.matchesAll()) {
             return true;

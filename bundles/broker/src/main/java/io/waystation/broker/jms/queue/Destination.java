@@ -14,7 +14,7 @@ import java.util.List;
  * has any number of subscriptions.
  */
 public final class Destination {
-    /** The owner value that means that a destination or subscription belongs to no connection. */
+    /** The owner id of a destination or subscription that no connection owns. */
     public static final long NO_OWNER = 0;
 
     private final long id;

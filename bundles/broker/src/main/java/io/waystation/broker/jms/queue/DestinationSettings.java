@@ -4,13 +4,13 @@ import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 
 /**
- * The settings of a destination. For a topic they apply to each subscription. A limit of 0 means
- * unlimited.
+ * The settings of a JMS destination. For a topic they apply to each subscription. A limit of 0
+ * means unlimited.
  *
- * @param messagesMax unacknowledged messages beyond which sends are refused
- * @param bytesMax the same limit in bytes
- * @param deliveriesMax failed deliveries after which a message is dead-lettered
- * @param redeliveryDelayMs the pause after a failed delivery
+ * @param messagesMax the maximum number of unacknowledged messages; further sends are refused
+ * @param bytesMax the maximum total size of the unacknowledged messages
+ * @param deliveriesMax the number of failed deliveries after which a message is dead-lettered
+ * @param redeliveryDelayMs the delay before a message is redelivered after a failed delivery
  */
 public record DestinationSettings(
         long messagesMax, long bytesMax, long deliveriesMax, long redeliveryDelayMs) {

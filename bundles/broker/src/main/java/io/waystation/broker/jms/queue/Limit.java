@@ -28,7 +28,7 @@ public enum Limit {
     }
 
     /**
-     * Checks the count that would result from a request.
+     * Checks the number of objects that would exist after a request against this limit.
      *
      * @throws io.waystation.wire.WireException if the count exceeds the limit
      */

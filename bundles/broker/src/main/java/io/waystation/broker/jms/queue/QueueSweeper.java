@@ -17,8 +17,8 @@ public final class QueueSweeper {
     private static final int SLICE_ROWS = 1024;
 
     /**
-     * The minimum interval between expiry sweeps. The dispatcher also checks expiration, so removal
-     * can be delayed and batched.
+     * The minimum interval between sweeps for expired messages. The dispatcher never delivers an
+     * expired message, so their removal can be delayed and batched.
      */
     private static final long EXPIRY_INTERVAL_MS = 1_000;
 
@@ -41,7 +41,10 @@ public final class QueueSweeper {
         }
     }
 
-    /** Does one bounded batch of work and returns whether more may be due. */
+    /**
+     * Processes one bounded batch of due, expired or deleted messages, and returns whether more
+     * work may remain.
+     */
     public boolean sweep(long nowMs) {
         queues.timed.removeIf(subscription -> nextTimeMs(subscription) == Long.MAX_VALUE);
         List<Subscription> due =

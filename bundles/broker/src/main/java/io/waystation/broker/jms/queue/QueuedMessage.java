@@ -6,13 +6,15 @@ import io.waystation.broker.jms.store.RowWriter;
 /**
  * One subscription's reference to a stored message.
  *
- * @param order sorts by descending priority, then by arrival; a returned message keeps it
- * @param payload the id of the envelope
- * @param bytes the size of the envelope and its chunks
- * @param expiresAtMs 0 for never
+ * @param order the sort key, which orders by descending priority and then by arrival; a requeued
+ *     message keeps its key
+ * @param payload the payload id of the message's envelope
+ * @param bytes the size of the envelope and its body chunks
+ * @param expiresAtMs the expiration time, or 0 if the message never expires
  * @param failures the number of failed deliveries
  * @param group the hash of {@code JMSXGroupID}, or {@link #NO_GROUP}
- * @param origin the subscription from which it was dead-lettered or moved; 0 for none
+ * @param origin the id of the subscription from which the message was dead-lettered or moved; 0 for
+ *     none
  */
 public record QueuedMessage(
         long order,

@@ -106,9 +106,10 @@ public final class Queues {
     }
 
     /**
-     * Puts a taken message back after a failed delivery.
+     * Requeues a message obtained with {@link #take} after its delivery has failed.
      *
-     * @param mayDeadLetter false if the application has probably not seen the message
+     * @param mayDeadLetter whether the message may be dead-lettered instead; false if the
+     *     application has probably not seen the message
      */
     public void redeliver(Subscription subscription, QueuedMessage message, boolean mayDeadLetter) {
         Destination destination = subscription.destination();
@@ -125,7 +126,10 @@ public final class Queues {
         }
     }
 
-    /** Moves a taken message to the dead-letter queue, regardless of its quota. */
+    /**
+     * Moves a message obtained with {@link #take} to the dead-letter queue, even if that queue is
+     * full.
+     */
     public void deadLetter(Subscription subscription, QueuedMessage message) {
         subscription.counters.deadLettered++;
         move(
@@ -146,12 +150,15 @@ public final class Queues {
         return !ready.isEmpty();
     }
 
-    /** Removes and returns the subscription that has been ready longest. */
+    /**
+     * Removes and returns the subscription that has waited longest since {@link #markReady} was
+     * called for it.
+     */
     public Subscription nextReady() {
         return ready.removeFirst();
     }
 
-    /** Moves a taken message to the end of another subscription. */
+    /** Moves a message obtained with {@link #take} to the end of another subscription. */
     void move(Subscription source, QueuedMessage message, Subscription target, long dueMs) {
         uncount(source, message);
         enqueue(target, message.moved(source.id()), dueMs);

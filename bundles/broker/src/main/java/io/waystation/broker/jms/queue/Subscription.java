@@ -16,7 +16,9 @@ public final class Subscription {
     final Counters counters = new Counters();
     final Map<Selector, Cursor> cursors = new LinkedHashMap<>();
 
-    /** A lower bound for the due time of the scheduled messages. */
+    /**
+     * A lower bound for the time at which this subscription's next scheduled message becomes due.
+     */
     long nextDueMs = Long.MAX_VALUE;
 
     /** The time of the next check for expired messages. */

@@ -20,10 +20,12 @@ public record SubscriptionSpec(
                     new Key(true, "", ""), true, false, Selector.ALL, Destination.NO_OWNER);
 
     /**
-     * Identifies a named subscription. Durable and non-durable ones have separate namespaces.
+     * Identifies a named subscription. Durable and non-durable subscriptions have separate
+     * namespaces.
      *
-     * @param clientId empty for none
-     * @param name empty for a queue's subscription and for an unshared non-durable one
+     * @param clientId the JMS client id, or an empty string if there is none
+     * @param name the subscription name; empty for a queue's subscription and for an unshared
+     *     non-durable subscription
      */
     public record Key(boolean isDurable, String clientId, String name) {}
 

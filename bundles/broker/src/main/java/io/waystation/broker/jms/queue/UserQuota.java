@@ -13,15 +13,16 @@ public final class UserQuota {
     private long bytes;
 
     /**
-     * Creates an unused quota.
+     * Creates a quota with no bytes charged to it.
      *
-     * @param user the client user; empty while access control is disabled, which removes the limit
+     * @param user the name of the client user; empty while access control is disabled, which
+     *     removes the limit
      */
     public UserQuota(String user) {
         this.user = user;
     }
 
-    /** Counts stored bytes; a negative number frees them. */
+    /** Charges the given number of bytes to the quota. A negative number releases bytes. */
     public void add(long delta) {
         bytes += delta;
     }

@@ -1,6 +1,9 @@
 package io.waystation.broker.jms.queue;
 
-/** Bounds the scanning done in one task, so that the group's executor stays responsive. */
+/**
+ * Limits the amount of message data that one task may scan, so that the group's executor stays
+ * responsive.
+ */
 public final class WorkBudget {
     private static final int BYTES = 2 << 20;
     private static final int BYTES_PER_MESSAGE = 1 << 10;
@@ -12,7 +15,7 @@ public final class WorkBudget {
         remaining -= BYTES_PER_MESSAGE + (long) bytes;
     }
 
-    /** Returns the approximate bytes processed so far. */
+    /** Returns the approximate number of bytes that have been charged to this budget. */
     public long spent() {
         return BYTES - remaining;
     }

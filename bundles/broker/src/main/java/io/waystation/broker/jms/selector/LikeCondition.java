@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
 
 /**
- * A {@code LIKE} condition. The selector library's own regular expression backtracks exponentially
- * in the number of {@code %} wildcards, which would stall the group's thread. This implementation
- * never revisits a matched segment.
+ * A {@code LIKE} condition of a message selector. It replaces the selector library's
+ * implementation, whose regular expression backtracks exponentially in the number of {@code %}
+ * wildcards and would stall the group's thread. This implementation never backtracks into a pattern
+ * segment that has already matched.
  */
 record LikeCondition(String identifier, Pattern pattern) {
     static final int NO_ESCAPE = -1;

@@ -113,8 +113,8 @@ public final class Selector {
         private @Nullable Object property(String name) {
             var properties = envelope.find(JmsField.PROPERTIES);
             Object value = properties == null ? null : properties.get(name);
-            // The selector library promotes bytes and shorts only on the left side of a comparison,
-            // so convert them here.
+            // The selector library widens bytes and shorts to int only on the left side of a
+            // comparison, so widen them here.
             return value instanceof Byte || value instanceof Short
                     ? Integer.valueOf(((Number) value).intValue())
                     : value;

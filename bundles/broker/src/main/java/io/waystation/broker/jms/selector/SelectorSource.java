@@ -63,7 +63,10 @@ final class SelectorSource {
         return rewritten.toString();
     }
 
-    /** Returns the conditions by the name of the variable that replaces them. */
+    /**
+     * Returns the {@code LIKE} conditions, keyed by the name of the variable that replaces each one
+     * in the selector text.
+     */
     Map<String, LikeCondition> likes() {
         return Map.copyOf(likes);
     }

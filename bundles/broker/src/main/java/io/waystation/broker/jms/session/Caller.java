@@ -16,8 +16,9 @@ public record Caller(@Nullable ClientRights rights) {
     public static final Caller UNRESTRICTED = new Caller(null);
 
     /**
-     * Checks the topic permission for a destination's name. Temporary destinations need none:
-     * anyone may reply to one, and only its connection may consume from it.
+     * Checks that the caller has a permission on a destination, using the access rules for the
+     * topic of the same name. Temporary destinations need no permission: anyone may reply to one,
+     * and only the connection that owns it may consume from it.
      */
     public void require(Permission needed, JmsAddress address) {
         if (rights != null

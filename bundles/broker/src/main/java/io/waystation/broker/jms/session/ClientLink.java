@@ -4,13 +4,22 @@ import io.waystation.wire.jms.JmsFields;
 
 /** A client's socket. Implementations are thread-safe, do not block and compare by identity. */
 public interface ClientLink {
-    /** Pushes a {@code DELIVER} request; dropped if the link is closed. */
+    /**
+     * Pushes a {@code DELIVER} request to the client. The request is dropped if the socket is
+     * closed.
+     */
     void deliver(JmsFields deliveries);
 
-    /** Returns false while the client reads too slowly. */
+    /**
+     * Returns whether the socket accepts more data. Returns false while the client reads too
+     * slowly.
+     */
     boolean isWritable();
 
-    /** Returns false from the moment {@link #close} is called or the socket is lost. */
+    /**
+     * Returns whether the socket is open. Returns false as soon as {@link #close} is called or the
+     * connection is lost.
+     */
     boolean isOpen();
 
     /** Returns whether the client has declared a zone other than this broker's. */

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Executes the requests of JMS clients during one mastership. */
+/**
+ * Executes the requests of JMS clients. An instance is used only while this replica remains master.
+ */
 public final class ClientRequests {
     private final QueueStore store;
     private final String resourceManager;
@@ -66,28 +68,37 @@ public final class ClientRequests {
         return branches;
     }
 
-    /** Publishes a message from a RocketMQ client; returns false if its destination is full. */
+    /**
+     * Publishes a message from a RocketMQ client to a JMS destination. Returns false if that
+     * destination is full.
+     */
     public boolean publishImported(JmsFields envelope) {
         return publisher.publishImported(envelope);
     }
 
-    /** Returns the handler that republishes quarantined messages into a store. */
+    /**
+     * Returns the handler that republishes JMS messages recovered from a quarantined (truncated and
+     * saved) log tail into the given store.
+     */
     public Republisher republisher(QueueStore queues) {
         return new Republisher(queues, publisher);
     }
 
-    /** Applies the timeouts of connections and XA branches. */
+    /** Closes the connections and rolls back the XA branches that have timed out. */
     public void expire() {
         connections.expire();
         branches.expire();
     }
 
-    /** Makes all clients reconnect. */
+    /** Closes all client sockets, so that the clients reconnect. */
     public void closeLinks() {
         connections.closeLinks();
     }
 
-    /** Executes a request and passes on its response, now or during a later dispatch. */
+    /**
+     * Executes a JMS request and passes its result to the callback, either immediately or during a
+     * later message dispatch.
+     */
     public void execute(JmsRequest request, Consumer<JmsFields> response) {
         if (request.operation() == JmsOperation.CONNECT) {
             response.accept(connect(request));

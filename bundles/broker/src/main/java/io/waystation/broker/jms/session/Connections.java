@@ -38,7 +38,10 @@ final class Connections {
     private final Map<ClientLink, ClientConnection> byLink = new HashMap<>();
     private long nextForgetMs;
 
-    /** Frees what a connection holds. Must be idempotent, since a failover can interrupt it. */
+    /**
+     * Releases the resources that a JMS connection holds. The release must be idempotent, because a
+     * failover can interrupt it.
+     */
     interface Resources {
         void release(ClientConnection connection, boolean isLost);
     }
@@ -155,9 +158,9 @@ final class Connections {
     }
 
     /**
-     * Starts a new connection epoch if the broker has lost requests that it had already
-     * acknowledged to the client. This can happen after an unclean election, a restore or a site
-     * failover.
+     * Increments the connection's epoch and releases its resources if the broker has lost requests
+     * that it had already acknowledged to the client. This can happen after an unclean election, a
+     * restore or a site failover.
      */
     private void restartIfBehind(ClientConnection connection, JmsFields request) {
         rows.skipIdsTo(request.get(JmsField.LAST_DELIVERY, 0L));
@@ -213,8 +216,8 @@ final class Connections {
     }
 
     private void end(ClientConnection connection, boolean isLost) {
-        // The release may span several log entries. After a failover, this marker makes the next
-        // master finish it.
+        // Store the time of loss first, because releasing the resources may span several log
+        // entries. After a failover, the next master sees this timestamp and finishes the release.
         connection.lostAtMs = Math.max(1, clock.wallMs());
         save(connection);
         resources.release(connection, isLost);

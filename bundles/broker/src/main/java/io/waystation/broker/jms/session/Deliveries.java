@@ -50,8 +50,8 @@ final class Deliveries {
     }
 
     /**
-     * Returns the first message in the consumer's window whose message group is not bound to
-     * another consumer, or null.
+     * Returns the first message cached by the consumer's cursor whose message group is not bound to
+     * another consumer, or null if there is none.
      */
     @Nullable QueuedMessage nextFor(QueueConsumer consumer) {
         return consumer.cursor.first(message -> groups.allows(consumer, message));
@@ -74,9 +74,10 @@ final class Deliveries {
     }
 
     /**
-     * Indexes a stored delivery.
+     * Adds a stored delivery to the in-memory indexes of its connection, consumer and message
+     * group.
      *
-     * @param connection null if an XA branch holds it
+     * @param connection the connection that holds the delivery, or null if an XA branch holds it
      */
     void register(Delivery delivery, @Nullable ClientConnection connection) {
         QueueConsumer consumer = null;
@@ -162,7 +163,10 @@ final class Deliveries {
         }
     }
 
-    /** Completes a detached delivery: deletes or requeues its message, depending on the outcome. */
+    /**
+     * Completes a delivery that no connection holds any more (see {@link #detach}). Its message is
+     * deleted or requeued, depending on the outcome.
+     */
     void end(Delivery delivery, Outcome outcome) {
         store.rows().delete(Table.DELIVERY.key(delivery.id()));
         total--;

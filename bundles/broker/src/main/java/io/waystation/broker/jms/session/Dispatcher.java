@@ -30,7 +30,10 @@ public final class Dispatcher {
     private final QueueStore store;
     private final Deliveries deliveries;
 
-    /** Consumers that have been granted credit, the least recently served first. */
+    /**
+     * The consumers of each subscription that have flow control credit, the least recently served
+     * first.
+     */
     private final Map<Subscription, Set<QueueConsumer>> waiting = new HashMap<>();
 
     private final Set<Subscription> throttled = new LinkedHashSet<>();
@@ -67,8 +70,8 @@ public final class Dispatcher {
     /** Dispatches a bounded batch of messages, and requests another run if work remains. */
     public void dispatch() {
         WorkBudget budget = new WorkBudget();
-        // Remote consumers get a separate budget, so that busy local consumers cannot starve their
-        // selector scans.
+        // Consumers in other zones get a separate work budget, so that busy local consumers cannot
+        // prevent them from scanning for messages that match their selectors.
         WorkBudget remoteBudget = new WorkBudget();
         while (store.queues().hasReady() && !budget.isSpent() && !remoteBudget.isSpent()) {
             Subscription subscription = store.queues().nextReady();
@@ -127,8 +130,8 @@ public final class Dispatcher {
     }
 
     /**
-     * Delivers or expires one message, or scans for more. Returns false if there is nothing to do
-     * for the consumer.
+     * Performs one dispatch step for a consumer: delivers or expires one message, or scans for more
+     * messages. Returns false if there is nothing to do for the consumer.
      */
     private boolean step(QueueConsumer consumer, WorkBudget budget) {
         QueuedMessage message = deliveries.nextFor(consumer);

@@ -49,8 +49,9 @@ final class MessageGroups {
         if (binding != null) {
             return binding.consumer == consumer;
         }
-        // An idle group stays with its last consumer only if both use the same selector. Otherwise
-        // that consumer might never accept this message.
+        // A message group without unacknowledged deliveries stays with its last consumer only if
+        // that consumer has the same selector as this one. Otherwise the last consumer might never
+        // accept this message.
         QueueConsumer last = idle.get(key);
         return last == null || last == consumer || last.isClosed || last.cursor != consumer.cursor;
     }

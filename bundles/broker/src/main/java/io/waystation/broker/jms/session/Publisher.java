@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/** Validates, routes and stores sent messages, and later makes them visible or discards them. */
+/**
+ * Validates, routes and stores the messages that JMS clients send. It makes them visible to
+ * consumers when the send commits, and discards them otherwise.
+ */
 final class Publisher {
     private final QueueStore store;
     private final Uploads uploads;
@@ -74,7 +77,8 @@ final class Publisher {
     }
 
     /**
-     * Publishes a message from the bridge, chunking its body; returns false if there is no room.
+     * Publishes a message imported from a RocketMQ topic, splitting a large body into chunks.
+     * Returns false if the destination is full.
      */
     boolean publishImported(JmsFields envelope) {
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
@@ -103,7 +107,8 @@ final class Publisher {
     }
 
     /**
-     * Validates and publishes a quarantined message. On success, the message owns the given chunks.
+     * Validates and publishes a message recovered from a quarantined (truncated and saved) log
+     * tail. On success, the message takes ownership of the given body chunks.
      */
     void republish(JmsFields envelope, List<Long> chunks) {
         byte[] encoded = envelope.encode();
@@ -117,7 +122,7 @@ final class Publisher {
         complete(write(plan, encoded, chunks), true);
     }
 
-    /** Reserves the quota of a routed message. */
+    /** Reserves room for an uncommitted message in each subscription that it was routed to. */
     void reserve(RoutedMessage routed) {
         for (long id : routed.subscriptions()) {
             Subscription subscription = store.catalog().subscription(id);

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A consumer of a subscription. Its credit is not stored: the client grants it on each socket. */
+/**
+ * A consumer of a subscription. Its flow control credit is not persisted: the client grants it
+ * again after each reconnect.
+ */
 final class QueueConsumer {
     final ClientConnection connection;
     final long number;
@@ -32,8 +35,8 @@ final class QueueConsumer {
     }
 
     /**
-     * Adds credit. The response callback runs once the consumer has been sent all messages that it
-     * can currently receive.
+     * Adds flow control credit. The response callback runs once the consumer has been sent all
+     * messages that it can currently receive.
      */
     void grant(int messages, long bytes, boolean drains, Runnable response) {
         if (messages < 0 || bytes < 0) {

@@ -7,8 +7,8 @@ import io.waystation.broker.jms.store.RowWriter;
 import java.util.List;
 
 /**
- * A stored message that is not visible yet. It holds quota and a payload reference for each
- * subscription that matched when it was sent.
+ * A sent message that is stored but not yet visible to consumers. It holds a quota reservation and
+ * a payload reference for each subscription that matched when it was sent.
  */
 record RoutedMessage(long serial, QueuedMessage message, long dueMs, List<Long> subscriptions) {
     static RoutedMessage read(Row row) {

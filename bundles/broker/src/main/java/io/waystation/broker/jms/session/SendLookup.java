@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 
-/** Looks up JMS sends in log records, without the state table. Not thread-safe. */
+/**
+ * Looks up the details of sent JMS messages by reading log records directly, without using the
+ * state table. Not thread-safe.
+ */
 final class SendLookup {
     private final LongFunction<@Nullable BatchRecord> records;
     private final Map<Long, Payloads.Stored> stored = new HashMap<>();
@@ -56,7 +59,10 @@ final class SendLookup {
         return null;
     }
 
-    /** Loads the rows of a send, which are in the first state entry after its payload. */
+    /**
+     * Loads the state table rows that a send wrote. They are in the first {@code JMS_STATE} log
+     * entry after the message's payload.
+     */
     private void readRowsAfter(long id) {
         for (BatchRecord record = recordAt(id);
                 record != null;

@@ -33,10 +33,16 @@ import java.util.stream.Stream;
 public final class TailMessages {
     private final SendLookup log;
 
-    /** The chunks of each payload that was stored in the tail and is not visible yet. */
+    /**
+     * The body chunk ids of each message that was stored in the truncated log tail and is not yet
+     * visible to consumers, keyed by payload id.
+     */
     private final Map<Long, List<Long>> pending = new HashMap<>();
 
-    /** The payloads of the sends that were staged in the tail, by serial number. */
+    /**
+     * The payload ids of the uncommitted transactional sends in the truncated log tail, keyed by
+     * the send's serial number.
+     */
     private final SortedMap<Long, Long> staged = new TreeMap<>();
 
     private long start = Long.MAX_VALUE;
@@ -55,15 +61,20 @@ public final class TailMessages {
     }
 
     /**
-     * Creates a reader for one pass over a tail.
+     * Creates a reader for one pass over a truncated log tail.
      *
-     * @param records returns the record that contains a position in or before the tail, or null
+     * @param records looks up the log record that contains a given position, and returns null if
+     *     that record is unavailable. The position can be in the truncated tail or in the log
+     *     before it
      */
     public TailMessages(LongFunction<@Nullable BatchRecord> records) {
         log = new SendLookup(records);
     }
 
-    /** Returns the sends that the tail's next record makes visible. */
+    /**
+     * Processes the next record of the truncated log tail, and returns the sent messages that this
+     * record makes visible to consumers.
+     */
     public List<Send> next(BatchRecord record) {
         start = Math.min(start, record.position());
         List<Send> sends = new ArrayList<>();
@@ -77,7 +88,7 @@ public final class TailMessages {
         return sends;
     }
 
-    /** Returns the tail's sends whose transaction is still open or prepared. */
+    /** Returns the sends in the truncated log tail whose transaction is still open or prepared. */
     public List<Send> uncommitted() {
         return staged.values().stream().map(id -> new Send(id, List.of())).toList();
     }
@@ -112,7 +123,7 @@ public final class TailMessages {
                 .with(JmsField.BODY, body.array());
     }
 
-    /** The row changes of one entry, which take effect together. */
+    /** The row changes of one {@code JMS_STATE} log entry, which take effect atomically. */
     private final class StateEntry {
         private final SortedMap<Long, QueuedMessage> visible = new TreeMap<>();
         private final Map<Long, Long> newlyStaged = new HashMap<>();
@@ -156,7 +167,8 @@ public final class TailMessages {
         }
 
         void collect(List<Send> sends) {
-            // Keep only the serial numbers of sends that were staged before the tail began.
+            // Keep only the serial numbers of transactional sends that were stored before the
+            // truncated log tail begins.
             unstaged.removeIf(serial -> staged.remove(serial) != null);
             newlyStaged.values().retainAll(pending.keySet());
             staged.putAll(newlyStaged);
@@ -174,8 +186,9 @@ public final class TailMessages {
         }
 
         /**
-         * Adds a send that began before the tail if this entry commits it. If its records are
-         * unavailable, the send cannot be ruled out and is listed as incomplete.
+         * Adds a message to the list if it was stored before the truncated log tail and this log
+         * entry commits it. If the message's log records are unavailable, that cannot be
+         * determined, so the message is added as incomplete.
          */
         private void collectEarlier(long id, List<Send> sends) {
             SendLookup.Origin origin = log.origin(id);

@@ -86,7 +86,7 @@ final class Transactions {
         deliveries.release(connection, Deliveries.Outcome.FAILED, deliveryIds(request));
     }
 
-    /** Discards the staged messages of a local transaction, if it has any. */
+    /** Discards the uncommitted sends of a local transaction, if it has any. */
     void discard(ClientConnection connection, @Nullable Long number) {
         takeStaged(connection, number).forEach(routed -> publisher.complete(routed, false));
     }

@@ -19,7 +19,9 @@ import io.waystation.wire.jms.JmsProtocol;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The chunks of large messages whose envelopes have not been sent yet. */
+/**
+ * Tracks the uploaded body chunks of large messages until the client sends the message's envelope.
+ */
 final class Uploads {
     /** The minimum size of every chunk except the last, which limits the number of chunks. */
     private static final int CHUNK_BYTES_MIN = 64 << 10;
@@ -28,7 +30,7 @@ final class Uploads {
     private final Payloads payloads;
     private final Catalog catalog;
 
-    /** The chunks of one body. */
+    /** The chunks uploaded so far for one message body. */
     static final class Upload {
         final List<Long> chunks = new ArrayList<>();
         int bytes;

@@ -5,7 +5,7 @@ import io.waystation.broker.jms.store.RowWriter;
 
 /** One branch of a distributed transaction. */
 public final class XaBranch {
-    /** The states of a branch. Their names are stored. */
+    /** The states of an XA branch. The constant names are persisted, so they must not change. */
     public enum State {
         ACTIVE,
         /**

@@ -21,10 +21,16 @@ public final class Payloads {
     private static final int RELOCATION_ROWS = 1024;
     private static final int RELOCATION_BYTES = 4 << 20;
 
-    /** The minimum ratio of freed bytes to copied bytes that makes a relocation worthwhile. */
+    /**
+     * The minimum ratio of freed log bytes to copied bytes at which it is worthwhile to copy old
+     * payloads to the end of the log.
+     */
     private static final int RELOCATION_GAIN = 4;
 
-    /** Approximate log bytes of a payload's entry header and rows. */
+    /**
+     * The approximate number of log bytes that a payload needs in addition to its data, for its
+     * entry header and its state table rows.
+     */
     private static final int OVERHEAD_BYTES = 128;
 
     private final JmsLog log;
@@ -72,7 +78,7 @@ public final class Payloads {
     /**
      * Stores a payload and returns its id.
      *
-     * @param chunks payloads that are released together with this one
+     * @param chunks the ids of the body chunks, which are released together with this payload
      */
     public long add(byte[] payload, int references, List<Long> chunks) {
         long id = append(payload);
@@ -97,7 +103,10 @@ public final class Payloads {
         return find(id).chunks;
     }
 
-    /** Drops one reference. After the last one, retention may delete the payload. */
+    /**
+     * Releases one reference to a payload. Once the last reference is released, retention may
+     * delete the payload.
+     */
     public void release(long id) {
         Stored stored = find(id);
         if (stored.references > 1) {
@@ -160,8 +169,8 @@ public final class Payloads {
         long start = slice.getFirst().position;
         boolean isSliceSparse = bytes * RELOCATION_GAIN <= sliceEnd - start;
         boolean isLogSparse = liveBytes * RELOCATION_GAIN <= log.appliedPosition() - start;
-        // Once the disk reserve is used up, relocate only if the log can be trimmed immediately
-        // afterwards.
+        // When the disk reserve for such copies is used up, copy the payloads only if the log can
+        // be trimmed immediately afterwards.
         boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isReserveFullFor(bytes));
         return isWorthwhile && relocate(slice);
     }

@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** A stored row. Its value is read once, in the order in which {@link RowWriter} wrote it. */
+/**
+ * A row of the state table. The fields of its value can be read only once, in the order in which
+ * {@link RowWriter} wrote them.
+ */
 public final class Row {
     private final byte[] key;
     private final byte[] value;
@@ -19,7 +22,7 @@ public final class Row {
         this.value = value;
     }
 
-    /** Returns a committed row, or null. */
+    /** Returns the committed row with the given key, or null if there is none. */
     public static @Nullable Row find(StateTable committed, byte[] key) {
         byte[] value = committed.get(key);
         return value == null ? null : new Row(key, value);

@@ -54,9 +54,10 @@ public final class Rows {
     }
 
     /**
-     * Opens the rows. No earlier JMS entry may still be uncommitted.
+     * Creates a view of the stored JMS rows. All earlier JMS log entries must have been committed
+     * or discarded.
      *
-     * @param onFailure called at most once, when an entry is refused or in doubt
+     * @param onFailure called at most once, when a log entry is refused or its outcome is unknown
      */
     public Rows(JmsLog log, long nowMs, Consumer<Refusal> onFailure) {
         this.log = log;
@@ -97,12 +98,15 @@ public final class Rows {
         return value == null ? null : new Row(key, value);
     }
 
-    /** Returns the first rows with a prefix, in key order. */
+    /** Returns the first {@code limit} rows whose key starts with the prefix, in key order. */
     public List<Row> first(byte[] prefix, int limit) {
         return scan(prefix, prefix, limit);
     }
 
-    /** Returns up to {@code limit} rows with a prefix, in key order, starting at a key. */
+    /**
+     * Returns up to {@code limit} rows whose key starts with the prefix, in key order, beginning at
+     * the key {@code from}.
+     */
     public List<Row> scan(byte[] prefix, byte[] from, int limit) {
         List<Row> found = new ArrayList<>();
         log.state()
@@ -121,7 +125,9 @@ public final class Rows {
         return found.size() > limit ? found.subList(0, limit) : found;
     }
 
-    /** Visits all rows with a prefix, in key order. The visitor may change rows. */
+    /**
+     * Visits all rows whose key starts with the prefix, in key order. The visitor may change rows.
+     */
     public void forEach(byte[] prefix, Consumer<Row> visitor) {
         List<Row> page = first(prefix, PAGE_ROWS);
         page.forEach(visitor);
@@ -148,14 +154,17 @@ public final class Rows {
         change(key, null, false);
     }
 
-    /** Runs an action once all changes so far are committed. Actions run in order, or never. */
+    /**
+     * Runs an action once all row changes made so far are committed. Actions run in the order of
+     * registration, and are dropped if the commit fails.
+     */
     public void afterCommit(Runnable action) {
         commitActions.add(action);
     }
 
     /**
-     * Flushes if the unflushed changes exceed a size threshold. Call only when the rows are
-     * consistent.
+     * Appends the accumulated row changes to the log if they exceed a size threshold. Call only
+     * when the rows are consistent.
      */
     public void checkpoint() {
         if (unflushedBytes >= CHECKPOINT_BYTES) {
@@ -170,7 +179,10 @@ public final class Rows {
         }
     }
 
-    /** Appends the accumulated changes atomically with messages for a RocketMQ topic. */
+    /**
+     * Appends the accumulated row changes to the log, atomically with the given messages that are
+     * exported to a RocketMQ topic.
+     */
     public void flush(JmsLog.@Nullable Export export) {
         if (!isOpen) {
             return;
@@ -194,7 +206,7 @@ public final class Rows {
         }
     }
 
-    /** Returns whether so many changes are in memory that new work must wait for a commit. */
+    /** Returns whether so many row changes are uncommitted that new work must wait for a commit. */
     public boolean isCongested() {
         return uncommitted.size() + unflushed.size() >= UNCOMMITTED_ROWS_MAX;
     }
@@ -203,7 +215,7 @@ public final class Rows {
         return isOpen;
     }
 
-    /** Stops writing and cancels all commit actions. */
+    /** Stops writing to the log, and cancels the actions registered with {@link #afterCommit}. */
     public void close() {
         isOpen = false;
     }

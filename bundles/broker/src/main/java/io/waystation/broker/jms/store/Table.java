@@ -13,7 +13,8 @@ import java.nio.charset.StandardCharsets;
  */
 public enum Table {
     /**
-     * Key: no parts. Value: the format version. Present once the group has served as the JMS home.
+     * Key: no parts. Value: the format version. Present once this broker group has been the one
+     * that stores the JMS state.
      */
     FORMAT('v'),
     /** Key: no parts. Value: an upper bound of the ids in use. */
@@ -102,8 +103,8 @@ public enum Table {
     RELOCATED('f'),
 
     /**
-     * Key: the fingerprint of a quarantined tail. Value: the number of the first message that is
-     * not republished yet.
+     * Key: the fingerprint of a quarantined (truncated and saved) log tail. Value: the number of
+     * the tail's first message that has not been republished yet.
      *
      * <p>The row whose key has no parts describes the large message that is being republished:
      * fingerprint, number, bytes and chunks.
@@ -118,7 +119,10 @@ public enum Table {
         this.letter = (byte) letter;
     }
 
-    /** Returns a key, or with fewer parts a key prefix. */
+    /**
+     * Returns the key of a row in this table. If only the leading parts are given, the result is a
+     * key prefix.
+     */
     public byte[] key(long... parts) {
         ByteBuffer key = ByteBuffer.allocate(PREFIX_LENGTH + parts.length * Long.BYTES);
         key.put(JmsEntries.KEY_PREFIX).put(letter);
@@ -128,7 +132,10 @@ public enum Table {
         return key.array();
     }
 
-    /** Returns a key that ends in text, whose length the caller has limited. */
+    /**
+     * Returns the key of the row that a name identifies in this table. The caller must limit the
+     * length of the name.
+     */
     public byte[] key(String name) {
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(PREFIX_LENGTH + text.length).put(key()).put(text).array();

@@ -95,8 +95,9 @@ public final class BacklogProcessor {
             offsets.put(
                     new MessageQueue(topic.name(), context.group(), id),
                     new ConsumeOffset(
-                            // Subtract offset gaps, because tools compute the backlog as broker
-                            // offset minus consumer offset.
+                            // Subtract the number of offsets that hold no message (offset gaps),
+                            // because admin tools compute the backlog as broker offset minus
+                            // consumer offset.
                             queue.nextOffset() - queue.holesFrom(offset),
                             offset,
                             offset,

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Reports the group's replication status to admin tools. Positions are sampled twice, one second
- * apart, to compute the transfer rates.
+ * Reports the group's replication status to admin tools. The replicas' log positions are sampled
+ * twice, one second apart, to compute the transfer rates.
  */
 public final class ReplicationProcessor {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -34,7 +34,7 @@ public final class ReplicationProcessor {
     /**
      * Creates the processor.
      *
-     * @param timers the executor that schedules the second sample
+     * @param timers the executor that schedules the second sample of the replicas' log positions
      */
     public ReplicationProcessor(
             BrokerContext context, MasterQueries masterQueries, SerialExecutor timers) {

@@ -93,8 +93,8 @@ final class ResetDelivery {
             return;
         }
         for (Member member : members) {
-            // These clients need an explicit request: after a redirect they would keep their
-            // buffered messages or locally stored offset.
+            // These clients need an explicit reset request. If they only received the new offset in
+            // a pull response, they would keep their buffered messages or locally stored offset.
             if (isBroadcasting || member.isOwnClient() || member.language() != Language.JAVA) {
                 send(member, resets);
             }
@@ -106,7 +106,10 @@ final class ResetDelivery {
         resets.values().forEach(PendingReset::cancel);
     }
 
-    /** Encodes offsets in the form that clients of a language read. */
+    /**
+     * Encodes the new offsets in the format that RocketMQ's client for the given programming
+     * language expects.
+     */
     private static byte[] encode(Map<MessageQueue, Long> offsets, int language) {
         ResetOffsetBody body = new ResetOffsetBody(offsets);
         return language == CPP ? body.encodeAsList() : body.encode();

@@ -37,7 +37,7 @@ public final class RetentionProcessor {
         }
     }
 
-    /** Responds with the status after the action. */
+    /** Responds with the retention status once the requested retention action has committed. */
     private record Response(
             RetentionControl control, RemotingChannel channel, RemotingCommand request)
             implements Completion, Reply<RetentionStatus> {

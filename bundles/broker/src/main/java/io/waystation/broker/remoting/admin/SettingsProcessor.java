@@ -136,8 +136,8 @@ public final class SettingsProcessor {
     }
 
     /**
-     * Responds with a settings table. The body is omitted if the client already has the current
-     * version.
+     * Responds with the settings of all topics or of all consumer groups. The body is omitted if
+     * the client already has the current version.
      */
     private void table(
             RemotingChannel channel, RemotingCommand request, Function<DataVersion, byte[]> body) {
@@ -255,7 +255,10 @@ public final class SettingsProcessor {
         return TopicAttributes.addTo(config, topic);
     }
 
-    /** Converts a group's settings by way of JSON. A valid group name needs no escaping. */
+    /**
+     * Converts a consumer group's settings to RocketMQ's configuration object by formatting and
+     * parsing JSON. A valid group name needs no escaping.
+     */
     private static SubscriptionGroupConfig config(ConsumerGroupSettings group) {
         String json =
                 """

@@ -12,18 +12,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Translates between the topic attributes of RocketMQ's tools and the bits that store them. */
+/**
+ * Converts between the topic attributes that RocketMQ's tools use and the bit flags that store them
+ * in the topic's settings.
+ */
 final class TopicAttributes {
     private static final String MESSAGE_TYPE = "message.type";
     private static final int TYPE_SHIFT = Integer.numberOfTrailingZeros(TopicSettings.MESSAGE_TYPE);
 
-    /** The message types. Their indexes are part of the disk format. */
+    /**
+     * The values of the topic attribute {@code message.type}. Their list indexes are part of the
+     * disk format.
+     */
     private static final List<String> TYPES =
             List.of("", "UNSPECIFIED", "NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED");
 
     private TopicAttributes() {}
 
-    /** Parses changes of the form {@code +name=value,-name}. */
+    /** Parses a list of topic attribute changes of the form {@code +name=value,-name}. */
     static Map<String, String> parse(@Nullable String text) {
         Map<String, String> changes = new LinkedHashMap<>();
         for (String change : Objects.requireNonNullElse(text, "").split(",", -1)) {
@@ -57,7 +63,10 @@ final class TopicAttributes {
         return localFirst | type;
     }
 
-    /** Returns the configuration with the topic's attributes. */
+    /**
+     * Returns a RocketMQ topic configuration with the attributes from the topic's settings added to
+     * it.
+     */
     static TopicConfig addTo(TopicConfig config, TopicSettings topic) {
         int type = (topic.permissions() & TopicSettings.MESSAGE_TYPE) >> TYPE_SHIFT;
         TopicConfig typed = type == 0 ? config : config.with(MESSAGE_TYPE, TYPES.get(type));

@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
 
 /**
  * Implements server-side queue assignment across all broker groups that have a topic. Pull
- * consumers get disjoint subsets of the queues. POP consumers share all queues, or share with a
- * configured number of other members. Runs on I/O threads.
+ * consumers get disjoint subsets of the queues. POP consumers either all share every queue, or each
+ * share their queues with a configured number of other group members. Runs on I/O threads.
  */
 public final class AssignmentProcessor {
     private final BrokerContext context;
@@ -87,7 +87,7 @@ public final class AssignmentProcessor {
      * Returns the readable queues of a topic in all broker groups, in the order in which clients
      * sort them.
      *
-     * @throws WireException with code 17 if no group has the topic
+     * @throws WireException with {@code TOPIC_NOT_EXIST} if no group has the topic
      */
     private List<MessageQueue> queues(String topic) {
         Map<GroupName, TopicRoute> groups = context.routes().queues(topic);
@@ -138,7 +138,8 @@ public final class AssignmentProcessor {
             int further) {
         int self = members.indexOf(body.clientId());
         if (sessions.mayLackMembers(body.consumerGroup()) || self < 0) {
-            // The member list is incomplete until more heartbeats have arrived.
+            // Return no assignment yet, because the consumer group's member list is incomplete
+            // until more heartbeats have arrived.
             return null;
         }
         int count = members.size();

@@ -107,8 +107,9 @@ public final class LockProcessor {
     }
 
     /**
-     * Responds with an empty lock set once the client's locks have been released. It is used when
-     * the client may not consume, because the broker is serving the consumers of another zone.
+     * Responds with an empty lock set once the client's queue locks have been released. It is used
+     * when the client may not consume because this broker currently serves only the consumers in
+     * another zone.
      */
     private record NoLocks(RemotingChannel channel, RemotingCommand request) implements Completion {
 

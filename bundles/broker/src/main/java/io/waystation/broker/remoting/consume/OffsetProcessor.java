@@ -130,9 +130,10 @@ public final class OffsetProcessor {
         }
         long queue = topic.queue(header.queueId());
         if (!context.replica().isMaster()) {
-            // Reject the update instead of queueing it. A queued update could run after this
-            // replica is elected master, and the redelivery check below would not have covered an
-            // offset gap from that election.
+            // Reject the offset update instead of queueing it. A queued update could run after this
+            // replica is elected master. If that election lost messages, the update would bypass
+            // the check below, which keeps an offset from skipping messages that must be
+            // redelivered.
             channel.respond(
                     request.response(
                             ResponseCode.SERVICE_NOT_AVAILABLE,

@@ -46,8 +46,8 @@ final class PendingPop extends PopCommand {
     private final Map<Queue, List<Long>> offsets = new LinkedHashMap<>();
 
     /**
-     * The messages read from a retry topic. They are rewritten once the pop time for their receipts
-     * is known.
+     * The messages read from a retry topic. Each is rewritten to include its POP receipt once the
+     * pop time, which is part of the receipt, is known.
      */
     private final List<Retried> retried = new ArrayList<>();
 
@@ -56,9 +56,9 @@ final class PendingPop extends PopCommand {
     private long takenBytes;
 
     /**
-     * The request and the connection to respond on.
+     * The POP request and the connection to respond on.
      *
-     * @param isServed tests whether the client's zone is currently being served
+     * @param isServed tests whether this broker currently serves the consumers in the client's zone
      */
     record Origin(
             RemotingChannel channel,
@@ -183,7 +183,8 @@ final class PendingPop extends PopCommand {
     }
 
     /**
-     * Returns whether the client is on standby because another zone's consumers are being served.
+     * Returns whether the client must wait because this broker currently serves only the consumers
+     * in another zone.
      */
     boolean isStandby() {
         return !origin.isServed.getAsBoolean();

@@ -142,12 +142,18 @@ public final class PopProcessor {
         popCommands.pop(new PendingNotification(channel, request, wanted));
     }
 
-    /** Completes the standby requests that have timed out or whose zone is now being served. */
+    /**
+     * Completes the POP requests that are held because this broker serves only the consumers in
+     * another zone. A request is completed once it has timed out or its own zone is served.
+     */
     public void expire() {
         standby.poll();
     }
 
-    /** Completes all standby requests. Called when the broker stops. */
+    /**
+     * Completes all POP requests that are held because their consumer's zone is not served. Called
+     * when the broker stops.
+     */
     public void close() {
         standby.close();
     }

@@ -37,8 +37,8 @@ public final class PopRedelivery {
     private static final QueueIndex.Limits ONE = new QueueIndex.Limits(1, 1, 1);
 
     /**
-     * The lifetime of the alarm. It is longer than the interval between attempts, each of which
-     * renews the alarm.
+     * The lifetime of the alarm for a failed redelivery. It is longer than the interval between
+     * redelivery attempts, each of which renews the alarm.
      */
     private static final long ALARM_MS = 30_000;
 
@@ -54,8 +54,8 @@ public final class PopRedelivery {
     }
 
     /**
-     * Queues an expired delivery. The engine reports it repeatedly until it is acknowledged or
-     * redelivered.
+     * Queues an expired POP delivery for redelivery. The group engine reports it repeatedly until
+     * it is acknowledged or redelivered.
      */
     public void expired(PopExpired expired) {
         queue.add(expired);
@@ -92,7 +92,8 @@ public final class PopRedelivery {
         StoredMessage stored =
                 context.view().topicOf(receipt.queue()) == null ? null : read(receipt);
         if (stored == null) {
-            // The message was trimmed, or its topic deleted.
+            // Retention has deleted the message, or its topic was deleted. Nothing can be
+            // redelivered, so acknowledge the delivery.
             popCommands.acknowledge(receipt.group(), List.of(receipt), new DiscardReply());
         } else {
             SendCommand retry = message(expired, stored);

@@ -13,7 +13,7 @@ import io.waystation.wire.net.RemotingChannel;
  * @param filter the subscription's filter
  * @param isHeld whether the pull has already been held for long polling
  * @param isAdmitted whether flow control has just admitted the pull
- * @param deadlineNs the monotonic deadline for waiting for messages
+ * @param deadlineNs the monotonic time at which the long poll stops waiting for new messages
  */
 record Pull(
         RemotingChannel channel,
@@ -26,7 +26,10 @@ record Pull(
         boolean isAdmitted,
         long deadlineNs) {
 
-    /** Returns this pull marked as held and no longer admitted by flow control. */
+    /**
+     * Returns a copy of this pull that is marked as held for long polling. The copy must pass flow
+     * control again before it is served.
+     */
     Pull held() {
         return isHeld && !isAdmitted
                 ? this

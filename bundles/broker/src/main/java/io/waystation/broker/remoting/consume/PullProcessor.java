@@ -72,7 +72,10 @@ public final class PullProcessor {
     /** The pulls that are waiting for messages. */
     private final HeldPulls held;
 
-    /** The pulls that are waiting because another zone's consumers are being served. */
+    /**
+     * The pulls that are held because this broker currently serves only the consumers in another
+     * zone.
+     */
     private final HeldPulls standby;
 
     public PullProcessor(
@@ -149,8 +152,8 @@ public final class PullProcessor {
     }
 
     /**
-     * Completes the held pulls that have timed out, whose zone is now being served, or that an
-     * offset reset redirects.
+     * Completes each held pull that has timed out, whose consumer's zone is now served by this
+     * broker, or whose queue has a pending offset reset.
      */
     public void expire() {
         held.expire(this::timeOut);
@@ -241,8 +244,8 @@ public final class PullProcessor {
         }
         if (subscription.data().version() < header.subVersion()) {
             if (!header.expressionType().equals(SubscriptionData.SQL92)) {
-                // Clients also filter by tag, so all messages can be returned until the new
-                // subscription arrives.
+                // The broker has not received the client's latest subscription yet. Return all
+                // messages until it arrives, which is safe because clients also filter by tag.
                 return tagsHash -> true;
             }
             // Every broker group has the trace topic, so this tests for a cluster with a single
@@ -356,8 +359,8 @@ public final class PullProcessor {
         if (from == max || (from > max && !context.replica().isMaster())) {
             await(pull, from);
         } else if (gap != null && from >= gap.start()) {
-            // Clients resume immediately after this code, whereas PULL_OFFSET_MOVED would pause
-            // them for seconds.
+            // Skip the offset gap with PULL_RETRY_IMMEDIATELY. Clients resume immediately after
+            // this code, whereas PULL_OFFSET_MOVED would pause them for seconds.
             respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, gap.end());
         } else if (from < min) {
             respond(pull, ResponseCode.PULL_OFFSET_MOVED, min);

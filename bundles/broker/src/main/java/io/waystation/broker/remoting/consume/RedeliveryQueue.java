@@ -38,7 +38,8 @@ final class RedeliveryQueue {
     }
 
     /**
-     * Starts a worker if there is work and none is running.
+     * Starts the redelivery worker if expired deliveries are ready to be processed and no worker is
+     * running.
      *
      * @param start starts the worker and returns whether it succeeded
      */

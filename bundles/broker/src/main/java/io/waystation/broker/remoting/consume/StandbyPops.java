@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Holds the POP requests of consumers whose zone is not being served. Each gets an empty response
- * when it times out or its zone becomes active, and the client then polls again. Thread-safe.
+ * Holds the POP requests of consumers while this broker serves only the consumers in another zone.
+ * Each request gets an empty response when it times out or when the broker starts serving its zone,
+ * and the client then polls again. Thread-safe.
  */
 final class StandbyPops {
     private static final int POPS_MAX = 100_000;

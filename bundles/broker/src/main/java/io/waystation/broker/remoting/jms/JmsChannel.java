@@ -20,7 +20,10 @@ final class JmsChannel implements ClientLink {
         this.channel = channel;
     }
 
-    /** Returns the link of a socket. Call on its I/O thread. */
+    /**
+     * Returns the {@code JmsChannel} of a client connection, creating it on first use. Must be
+     * called on the connection's I/O thread.
+     */
     static JmsChannel of(RemotingChannel channel) {
         JmsChannel link = channel.attribute(JmsChannel.class);
         if (link == null) {

@@ -56,19 +56,25 @@ public final class JmsHome {
         this.executor = executor;
     }
 
-    /** Returns a test of whether a group other than the given one has a topic. */
+    /**
+     * Returns a predicate that tests whether a topic exists in any broker group other than the
+     * given one.
+     */
     public static Predicate<String> isInOtherGroup(GroupName self, RouteRegistry routes) {
         return topic -> !routes.queues(topic).keySet().stream().allMatch(self::equals);
     }
 
-    /** Starts publishing. Call on the executor, before the master's address is published. */
+    /**
+     * Starts publishing the route by which clients find the JMS home group. Must be called on the
+     * group's executor, before the master's address is published.
+     */
     public void start(Term term) {
         stop();
         published = null;
         publish(term);
     }
 
-    /** Stops publishing. Call on the executor. */
+    /** Stops publishing the route to the JMS home group. Must be called on the group's executor. */
     public void stop() {
         nextCheck.cancel();
     }
@@ -111,8 +117,8 @@ public final class JmsHome {
     }
 
     /**
-     * Returns whether this group should offer the JMS route. If nodes disagree about which group is
-     * first, the lowest name wins.
+     * Returns whether this group should publish the route to the JMS home group. If the nodes
+     * disagree about which group is the candidate, the group with the lowest name wins.
      */
     private boolean isCandidate() {
         return isFirst()

@@ -20,13 +20,13 @@ final class MasterConnection implements AutoCloseable {
     private String address = "";
 
     /**
-     * The connection future. Each request is chained onto the previous one, which preserves their
-     * order while connecting.
+     * The future of the connection to the master. Each request is chained onto the previous one,
+     * which preserves their order while the connection is being opened.
      */
     private CompletableFuture<RemotingChannel> opened =
             CompletableFuture.failedFuture(new IllegalStateException("not opened"));
 
-    /** Takes ownership of the client. */
+    /** Creates a connection that is not open yet. It takes ownership of the remoting client. */
     MasterConnection(RemotingClient client) {
         this.client = client;
     }

@@ -74,13 +74,19 @@ final class PendingSend extends SendCommand {
         respondRefused(refusal);
     }
 
-    /** Responds with a refusal without releasing the request. */
+    /**
+     * Responds to the producer with the reason why the send was refused. Does not release the
+     * request's buffer.
+     */
     void respondRefused(Refusal refusal) {
         origin.channel.respond(
                 SendResponseHeader.writeRefused(Refusals.response(origin.request, refusal)));
     }
 
-    /** Keeps the request, within the node's memory budget, until the send is completed. */
+    /**
+     * Retains the request's buffer until the send completes, and charges it to the node's memory
+     * budget.
+     */
     void retain() {
         origin.request.retain();
         origin.channel.flow().addRequestBytes(retainedBytes);

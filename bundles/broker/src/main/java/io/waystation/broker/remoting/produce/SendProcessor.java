@@ -79,8 +79,8 @@ public final class SendProcessor {
                 return;
             }
             PendingSend pending = accept(channel, request, header);
-            // Skip deduplication at a fenced site, because its log holds messages that the failover
-            // has discarded.
+            // Skip deduplication at a disaster-recovery site that has been fenced, because its log
+            // holds messages that the site failover has discarded.
             if (site.fence().readRefusal() == null
                     && deduplicator.respondIfDuplicate(
                             channel, request, header, pending::respondRefused)) {
@@ -285,8 +285,8 @@ public final class SendProcessor {
     }
 
     /**
-     * Returns the target of a message that a consumer sends directly to its retry topic. After the
-     * retry limit, this is the dead-letter topic.
+     * Returns the topic in which to store a message that a consumer sends directly to its retry
+     * topic. After the retry limit, this is the dead-letter topic.
      */
     private String retryTarget(String topic, SendRequestHeader header) {
         String group = Names.groupOfRetryTopic(topic);

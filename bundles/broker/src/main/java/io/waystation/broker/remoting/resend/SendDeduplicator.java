@@ -66,7 +66,10 @@ public final class SendDeduplicator {
         this.clock = clock;
     }
 
-    /** Starts the deduplication window. Call when this node becomes master, before it writes. */
+    /**
+     * Starts the period during which sends are checked for duplicates. Must be called when this
+     * node becomes master, before it writes.
+     */
     public void elected() {
         election = new Election(clock.monotonicNs() + WINDOW_NS, view.lastTimeMs());
     }
@@ -74,8 +77,8 @@ public final class SendDeduplicator {
     /**
      * Responds to a validated send if it is a duplicate. May read the disk.
      *
-     * @param refused called instead if the group would refuse a new write now, for example below
-     *     {@code minInSync}
+     * @param refused called instead of responding if the group would currently refuse a new write,
+     *     for example because fewer than {@code minInSync} replicas are in sync
      * @return false if the send is new and has to be stored
      */
     public boolean respondIfDuplicate(
@@ -144,8 +147,9 @@ public final class SendDeduplicator {
     }
 
     /**
-     * Returns the ids of the leading messages that the queue holds at consecutive offsets. They
-     * must be consecutive because a response carries only the first offset of a batch.
+     * Compares the messages of a send with the stored messages from a queue offset on, and returns
+     * the ids of the stored messages up to the first mismatch. Their offsets must be consecutive,
+     * because a response carries only the first offset of a batch.
      */
     private List<String> identicalIds(
             TopicSettings topic, Location first, List<SentMessage> messages) {

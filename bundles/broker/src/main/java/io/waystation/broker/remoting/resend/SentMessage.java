@@ -59,7 +59,10 @@ record SentMessage(
         return properties.get(PropertyName.UNIQ_KEY);
     }
 
-    /** Compares with a stored message, ignoring what the broker adds or removes. */
+    /**
+     * Returns whether this message equals a stored message, ignoring what the broker adds or
+     * removes when it stores a message.
+     */
     boolean isIdenticalTo(StoredMessage stored) {
         if (isDelayed()
                 || flag != stored.flag()

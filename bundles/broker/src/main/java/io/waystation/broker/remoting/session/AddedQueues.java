@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Makes running broadcasting consumers start at the first message of a newly added queue. They keep
- * their own offsets, and would otherwise start at the end of the queue when they discover it.
- * Confined to the group's executor.
+ * Ensures that broadcasting consumers that are already running start at the first message of a
+ * newly added queue. They keep their own offsets, and would otherwise start at the end of the queue
+ * when they discover it. Confined to the group's executor.
  */
 public final class AddedQueues {
     private final GroupView view;

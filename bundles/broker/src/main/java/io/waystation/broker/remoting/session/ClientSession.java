@@ -7,8 +7,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * The per-connection state of a client. The property scan is confined to the connection's I/O
- * thread.
+ * The per-connection state of a client. Its reusable {@code PropertyScan} is confined to the
+ * connection's I/O thread.
  */
 public final class ClientSession {
     private final ByteBuffer bornHost;

@@ -92,11 +92,11 @@ public final class ConsumerSession {
     }
 
     /**
-     * Recomputes the served zone after the members or the rule's inputs have changed. It uses the
-     * union of all members' topics, so that every broker reaches the same result regardless of
-     * heartbeat order.
+     * Recomputes the zone whose members may consume from this broker. Called after the members or
+     * the inputs of the {@link ZoneRule} have changed. It uses the union of all members' topics, so
+     * that every broker reaches the same result regardless of heartbeat order.
      *
-     * @return whether the served zone has changed
+     * @return whether that zone has changed
      */
     synchronized boolean updateServedZone(ZoneRule.Inputs situation) {
         if (topicsOfMembers.size() > members.size()) {
@@ -118,7 +118,10 @@ public final class ConsumerSession {
         return servedZone;
     }
 
-    /** Returns the members that tried to consume while their zone was not served. */
+    /**
+     * Returns the members that tried to consume while this broker served only the members in
+     * another zone.
+     */
     public StandbyConsumers standby() {
         return standby;
     }

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** The master's {@link PendingReset}s by consumer group and queue. Thread-safe. */
+/**
+ * Holds the offset resets that running consumers have not applied yet ({@link PendingReset}), by
+ * consumer group and queue. Used on the master. Thread-safe.
+ */
 public final class PendingOffsetResets {
     private static final int RESETS_MAX = 100_000;
 
@@ -27,7 +30,9 @@ public final class PendingOffsetResets {
         return resets.isEmpty();
     }
 
-    /** Adds a reset, which supersedes an earlier one. */
+    /**
+     * Adds an offset reset, which supersedes an earlier one for the same consumer group and queue.
+     */
     public void put(String group, long queue, PendingReset reset) {
         PendingReset earlier = resets.put(new Key(group, queue), reset);
         if (earlier != null) {
@@ -46,8 +51,8 @@ public final class PendingOffsetResets {
     public void inherit(ResetLog resetLog, GroupView view, NodeClock clock) {
         for (ResetLog.Reset stored : resetLog.pending()) {
             Runnable end = () -> resetLog.end(stored.group(), stored.queue());
-            // A different stored offset means that the reset was already applied, superseded or
-            // refused.
+            // If the consumer group's committed offset differs from the reset's target offset, the
+            // reset was already applied, superseded or refused.
             if (view.offset(stored.group(), stored.queue()) == stored.offset()) {
                 PendingReset reset = PendingReset.inherited(stored.offset(), clock);
                 reset.whenEnded(end);
@@ -58,7 +63,9 @@ public final class PendingOffsetResets {
         }
     }
 
-    /** Forgets all resets when mastership ends. */
+    /**
+     * Cancels and removes all pending offset resets. Called when this replica stops being master.
+     */
     public void clear() {
         resets.values().forEach(PendingReset::cancel);
         resets.clear();

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PendingReset {
     /**
-     * The confirmation timeout. RocketMQ's clients can need ten seconds per broker group, plus a
-     * rebalance.
+     * How long the broker waits for a consumer to start using the new offset. RocketMQ's clients
+     * can need ten seconds per broker group, plus a rebalance.
      */
     private static final long CONFIRM_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -57,8 +57,8 @@ public final class PendingReset {
     }
 
     /**
-     * Creates a reset that an earlier master started. Its members are unknown, so any connection
-     * that uses a different offset is treated as a member.
+     * Creates an offset reset that an earlier master started. The consumers that it affects are
+     * unknown, so any connection that uses a different offset is treated as one of them.
      */
     static PendingReset inherited(long offset, NodeClock clock) {
         PendingReset reset = new PendingReset(offset, Scope.GROUP, List.of(), clock);
@@ -114,7 +114,10 @@ public final class PendingReset {
                 && (scope == Scope.GROUP || unconfirmed.contains(channel));
     }
 
-    /** Returns whether any member has been informed. */
+    /**
+     * Returns whether the new offset has been sent to at least one member of the consumer group, or
+     * the reset has ended.
+     */
     public synchronized boolean isDelivered() {
         return isOver || !Collections.disjoint(informed, unconfirmed);
     }
@@ -131,14 +134,20 @@ public final class PendingReset {
         return informed.add(channel);
     }
 
-    /** Records an offset query: a consumer that starts after the reset needs no redirect. */
+    /**
+     * Records that a consumer has queried its committed offset. A consumer that starts after the
+     * reset gets the new offset that way, so its pulls need no redirect.
+     */
     public synchronized void queried(RemotingChannel channel) {
         if (!isInherited && concerns(channel) && !unconfirmed.contains(channel)) {
             informed.add(channel);
         }
     }
 
-    /** Records a pull, and returns whether the response must redirect it. */
+    /**
+     * Records a consumer's pull, and returns whether the response must redirect the consumer to the
+     * new offset.
+     */
     public synchronized boolean redirects(RemotingChannel channel, long from) {
         recognizeMember(channel, from);
         boolean hasStaleBuffer =
@@ -157,7 +166,10 @@ public final class PendingReset {
         return false;
     }
 
-    /** Records a commit, and returns whether it would undo the reset. */
+    /**
+     * Records a consumer's offset commit, and returns whether that commit would undo the offset
+     * reset.
+     */
     synchronized boolean isStale(RemotingChannel channel, long committed) {
         recognizeMember(channel, committed);
         if (isOver || !unconfirmed.contains(channel)) {

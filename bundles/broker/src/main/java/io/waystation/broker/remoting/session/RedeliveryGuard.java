@@ -65,20 +65,24 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Treats the end of a restored log as a gap, since a restore may reuse the lost offsets. This
-     * lasts until the replica is closed.
+     * Treats the end of a log that was restored from a backup as an offset gap, because new
+     * messages may reuse the offsets that the restore has lost. This applies until the replica is
+     * closed.
      */
     public void restoredAt(long position) {
         restoredPosition = position;
     }
 
-    /** Forgets all progress. Call it when mastership begins or ends. */
+    /**
+     * Clears the redelivery progress of all consumer groups. Must be called when this replica
+     * becomes master or stops being master.
+     */
     public void clear() {
         backlogs.clear();
         hasOverflowed.set(false);
     }
 
-    /** Returns whether a commit would skip messages that have to be delivered again. */
+    /** Returns whether an offset commit would skip messages that have to be delivered again. */
     boolean skipsMessages(String group, long queue, long offset) {
         Backlog backlog = backlog(group, queue);
         return backlog != null && isBeyond(backlog, group, queue, offset);
@@ -111,7 +115,8 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Starts a redirect to the stored offset if a pull skips messages that need redelivery.
+     * Redirects the consumer to its group's committed offset if its pull would skip messages that
+     * must be delivered again.
      *
      * @param isFromPush whether the request itself shows that a push consumer sent it
      */
@@ -148,8 +153,8 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Records an offset query. A member that finds no stored offset starts at its configured
-     * position and is not redirected.
+     * Records that a consumer has queried its committed offset. If its group has none, the consumer
+     * starts at its configured position and is not redirected.
      */
     public void queried(RemotingChannel channel, String group, long queue) {
         Backlog backlog = view.offset(group, queue) < 0 ? backlog(group, queue) : null;
@@ -197,8 +202,8 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Returns the redelivery state of a group and queue, or null if its stored offset is after all
-     * gaps.
+     * Returns a consumer group's redelivery progress in a queue, or null if the group's committed
+     * offset is after all offset gaps of that queue.
      */
     private @Nullable Backlog backlog(String group, long queue) {
         Backlog known = backlogs.isEmpty() ? null : backlogs.get(new Key(group, queue));

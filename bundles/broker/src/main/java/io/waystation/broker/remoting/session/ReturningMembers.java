@@ -26,7 +26,7 @@ final class ReturningMembers {
     private final Map<String, Set<String>> expected = new ConcurrentHashMap<>();
 
     /**
-     * Starts waiting, after this node has been elected master.
+     * Starts waiting for the known consumers to reconnect, after this node has been elected master.
      *
      * @param known the existing consumer groups, each with the possibly empty set of clients that
      *     this replica has seen

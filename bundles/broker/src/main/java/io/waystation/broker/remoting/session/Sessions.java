@@ -349,8 +349,9 @@ public final class Sessions {
     }
 
     /**
-     * Recomputes the served zones if the set of local-first topics, this replica's role or the
-     * mapping of networks to zones has changed.
+     * Recomputes, for each consumer group, the zone whose members may consume from this broker.
+     * Does nothing unless the set of local-first topics, this replica's role or the mapping of
+     * networks to zones has changed.
      */
     public void refreshZones() {
         ZoneRule.Inputs now = zones.now();
@@ -367,8 +368,8 @@ public final class Sessions {
     }
 
     /**
-     * Returns whether a client may currently consume from this broker, which it may unless another
-     * zone is being served.
+     * Returns whether a client may currently consume from this broker. It may not while the broker
+     * serves only the group's members in another zone.
      */
     public boolean serves(RemotingChannel channel, RemotingCommand request, String group) {
         ConsumerSession session = consumers.get(group);
@@ -470,8 +471,9 @@ public final class Sessions {
                         .filter(RemotingChannel::isOpen)
                         .toList();
         if (open.isEmpty()) {
-            // Use sending connections only as a fallback, because RocketMQ's proxy ignores
-            // transaction checks on them.
+            // No member is connected, so fall back to connections that have only sent messages.
+            // They are the second choice because RocketMQ's proxy ignores transaction checks on
+            // them.
             open =
                     senders.getOrDefault(group, Set.of()).stream()
                             .filter(RemotingChannel::isOpen)

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the members of a consumer group that requested queues while another zone was being served.
- * When their zone is served again, they resume at the offset that the other zone committed, and
- * their commits of older offsets are ignored. Thread-safe.
+ * Tracks the members of a consumer group that tried to consume while this broker served only the
+ * members in another zone. When their own zone is served again, they resume at the offset that the
+ * other zone committed, and their commits of older offsets are ignored. Thread-safe.
  */
 public final class StandbyConsumers {
     private static final int ENTRIES_MAX = 100_000;
@@ -53,8 +53,8 @@ public final class StandbyConsumers {
     }
 
     /**
-     * Returns whether a served member's commit is valid, rather than left over from before its
-     * standby period.
+     * Returns whether a member's offset commit is valid. It is invalid if it is left over from
+     * before the period in which the member's zone was not served.
      */
     boolean mayCommit(RemotingChannel channel, long queue, long offset) {
         if (isEmpty()) {

@@ -29,9 +29,9 @@ public final class ZoneRule {
     private final BooleanSupplier isMaster;
 
     /**
-     * A snapshot of the rule's inputs.
+     * A snapshot of the data that determines which zone's consumers this broker serves.
      *
-     * @param localFirst the local-first topics
+     * @param localFirst the topics that are configured for local-first consumption
      * @param preferred the zone that is served if it has members. It is empty on slaves, so that
      *     all of them choose the same zone
      * @param networks the mapping of client networks to zones

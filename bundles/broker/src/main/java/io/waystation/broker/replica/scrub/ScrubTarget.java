@@ -16,7 +16,7 @@ public record ScrubTarget(GroupName group, GroupStore store, Path directory) {
     /** The kind of the alarm for a damaged replica. Its subject is the replica's node. */
     public static final String ALARM = "REPLICA_DAMAGED";
 
-    /** Returns the alarm for a node's replica. */
+    /** Returns the alarm that reports the replica on the given node as damaged. */
     public static ReplicaAlarm alarm(NodeId damaged, String detail) {
         return new ReplicaAlarm(
                 ALARM,

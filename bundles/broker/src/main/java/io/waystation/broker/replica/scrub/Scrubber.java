@@ -21,13 +21,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Verifies a node's replicas periodically, one at a time and at a limited rate, on its own thread.
- * Thread-safe.
+ * Verifies the checksums of a node's stores periodically, one store at a time and at a limited
+ * rate, on its own thread. Thread-safe.
  */
 public final class Scrubber implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-    /** An empty file in the store, modified at the end of each pass that found no damage. */
+    /**
+     * The name of an empty file in the store's directory. Its modification time is updated after
+     * each scrub that finds no damage.
+     */
     private static final String MARKER = "scrubbed";
 
     /**
@@ -44,7 +47,8 @@ public final class Scrubber implements AutoCloseable {
     private final SerialExecutor executor;
 
     /**
-     * The end time of each group's last pass, regardless of its result. Confined to the executor.
+     * The time at which each group's last scrub ended, regardless of its result. Confined to the
+     * executor.
      */
     private final Map<GroupName, Long> endedMs = new HashMap<>();
 
@@ -56,7 +60,7 @@ public final class Scrubber implements AutoCloseable {
      */
     public record Options(long intervalMs, long bytesPerSecond, long idleMs) {}
 
-    /** Starts the schedule. */
+    /** Creates the scrubber and schedules its periodic runs. */
     public Scrubber(
             Options options, Supplier<List<ScrubTarget>> replicas, NodeEnvironment environment) {
         this.options = options;

@@ -22,12 +22,18 @@ final class CatchUp {
         return target != Long.MAX_VALUE;
     }
 
-    /** Records a position that the master reported after the wait began. */
+    /**
+     * Records a log position that the master reported after this replica began to wait. The replica
+     * has caught up once it reaches the lowest such position.
+     */
     void recordMasterPosition(long position) {
         target = Math.min(target, position);
     }
 
-    /** Completes the wait if the replica has caught up, and returns whether the wait has ended. */
+    /**
+     * Completes {@link #result} if this replica has caught up with the master, and returns whether
+     * that future is done.
+     */
     boolean poll(GroupStatus own) {
         if (own.role() == GroupStatus.Role.MASTER || own.committedPosition() >= target) {
             result.complete(true);

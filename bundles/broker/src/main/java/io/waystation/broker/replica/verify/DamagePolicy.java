@@ -13,16 +13,16 @@ import java.util.TreeSet;
 
 /**
  * Decides, once per verification round, whether a damaged replica keeps serving, hands over
- * mastership or leaves to be rebuilt. Unlike a diverged replica it is still useful: it may have the
- * only copy of data that is damaged elsewhere, and writes may need it for their quorum. Not
- * thread-safe.
+ * mastership or leaves the group to be rebuilt. Unlike a replica whose log has diverged, a damaged
+ * replica is still useful: it may have the only copy of data that is damaged elsewhere, and writes
+ * may need it for their quorum. Not thread-safe.
  */
 final class DamagePolicy {
     private static final int HAND_OVER_ROUNDS = 20;
 
     /**
-     * The number of handovers after which further ones are made less often. This limits repeated
-     * handovers when every replica has the same damage.
+     * The number of mastership handovers after which a damaged master hands over less often. This
+     * limits repeated handovers when every replica has the same damage.
      */
     private static final int QUICK_HAND_OVERS_MAX = 6;
 
@@ -42,16 +42,16 @@ final class DamagePolicy {
     private int roundsUntilHandOver;
     private int roundsReadyToLeave;
 
-    /** The outcome of a round. */
+    /** The action that a damaged replica takes after a verification round. */
     sealed interface Step {}
 
-    /** Keep serving. */
+    /** The damaged replica stays in the group and keeps serving. */
     record Stay() implements Step {}
 
-    /** Hand mastership over to another in-sync replica. */
+    /** The damaged master hands mastership over to another in-sync replica. */
     record HandOver(NodeId successor) implements Step {}
 
-    /** Leave the group to be rebuilt. */
+    /** The damaged replica leaves the group, so that its store can be rebuilt. */
     record Leave() implements Step {}
 
     DamagePolicy(NodeId self, PeerHealth health) {
@@ -64,7 +64,7 @@ final class DamagePolicy {
     }
 
     /**
-     * Ends a round and returns the action to take.
+     * Ends a verification round and returns the action that this damaged replica must take.
      *
      * @param ownInSync the in-sync set if this replica is master, otherwise empty
      * @param failedReads the store's count of reads that failed because of damage
@@ -101,8 +101,8 @@ final class DamagePolicy {
     }
 
     /**
-     * Returns whether a peer must leave before this replica. Damaged slaves leave one at a time, in
-     * the order of their ids.
+     * Returns whether a peer must leave the group for its rebuild before this replica does. Damaged
+     * slaves leave one at a time, in the order of their ids.
      */
     private boolean leavesFirst(NodeId peer) {
         Response response = responses.get(peer);

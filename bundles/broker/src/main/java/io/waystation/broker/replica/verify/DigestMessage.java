@@ -19,25 +19,32 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The messages with which replicas compare logs. Big-endian: version (int8, 1), whether it is a
- * response (int8), then the record's components in order. Collections start with a uint16 count.
+ * The messages with which replicas compare their logs. The format is big-endian: the version (int8,
+ * currently 1), a response flag (int8), and then the record's components in order. Collections
+ * start with a uint16 count.
  */
 sealed interface DigestMessage {
     int VERSION = 1;
 
     /** The sender's view of its own log. The ordinals are part of the protocol. */
     enum State {
-        /** No difference is known. */
+        /** The sender knows of no difference between its log and those of its peers. */
         CONSISTENT,
-        /** A peer contradicts the last requested frame; the receiver should compare it too. */
+        /**
+         * A peer's copy of the last frame in the requested range differs from the sender's. The
+         * receiver should compare that frame too.
+         */
         DISPUTED,
-        /** The sender's log is wrong. */
+        /** The sender's log has diverged from the logs of the other replicas. */
         DIVERGED,
         /** The sender's files are damaged. It is rebuilt once enough other replicas are in sync. */
         DAMAGED
     }
 
-    /** Requests the digests of the newest applied frames in a range. */
+    /**
+     * Requests the digests (term, position and checksum) of the newest applied log frames in an
+     * index range.
+     */
     record Request(long id, State state, long afterIndex, long throughIndex)
             implements DigestMessage {
         Request with(State other) {
@@ -48,10 +55,10 @@ sealed interface DigestMessage {
     /**
      * The response to the request with the same id.
      *
-     * @param hasMaster whether the sender is or follows a master; a rebuilt replica does not until
-     *     it has rejoined
+     * @param hasMaster whether the sender is the master or follows one; false for a rebuilt replica
+     *     until it has rejoined the group
      * @param inSync the in-sync replicas if the sender is master, otherwise empty
-     * @param digests newest first
+     * @param digests the digests of the requested log frames, newest first
      */
     record Response(
             long id,

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Collects the peers' versions of one frame and decides whether the local one is wrong. Not
- * thread-safe.
+ * Collects the peers' digests of one log frame on which the replicas disagree, and decides whether
+ * the local frame is the wrong one. Not thread-safe.
  */
 final class Dispute {
     private final FrameDigest own;
@@ -27,8 +27,8 @@ final class Dispute {
     }
 
     /**
-     * Records a peer's vote, replacing its previous one. A peer that has diverged or lacks the
-     * frame has no vote.
+     * Records a peer's digest of the disputed log frame as its vote, replacing its previous vote. A
+     * peer that has diverged or lacks the frame has no vote.
      */
     void count(NodeId peer, Response response) {
         votes.remove(peer);

@@ -13,9 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Compares newly applied frames with each peer's and settles differences. Not thread-safe. */
+/**
+ * Compares newly applied log frames with those of each peer. If they differ, it decides whether the
+ * local log is the one that has diverged. Not thread-safe.
+ */
 final class DivergenceDetector {
-    /** The duration of a dispute, which gives every peer at least one full round to vote. */
+    /**
+     * The number of verification rounds for which the peers' votes on a differing log frame are
+     * collected. It gives every peer at least one full round to vote.
+     */
     private static final int DISPUTE_ROUNDS = 2;
 
     private final GroupStore store;
@@ -59,7 +65,10 @@ final class DivergenceDetector {
         }
     }
 
-    /** Compares one frame with all peers, unless another is being disputed. */
+    /**
+     * Starts comparing one log frame with all peers, unless such a comparison is already in
+     * progress.
+     */
     void dispute(long index) {
         if (dispute == null && index <= store.appliedIndex()) {
             FrameDigest own = FrameDigest.read(store.log(), index);
@@ -68,7 +77,10 @@ final class DivergenceDetector {
         }
     }
 
-    /** Returns the index of a frame that has been found wrong in the local log. */
+    /**
+     * Ends a verification round. Returns the index of a local log frame if the comparison with the
+     * peers has shown it to be wrong, and otherwise an empty value.
+     */
     OptionalLong endRound() {
         Dispute ended = dispute;
         if (ended == null || ++disputeRounds < DISPUTE_ROUNDS) {

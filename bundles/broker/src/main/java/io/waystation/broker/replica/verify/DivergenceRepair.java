@@ -23,14 +23,14 @@ import java.util.function.Predicate;
  */
 final class DivergenceRepair {
     /**
-     * The number of verification rounds to wait for the in-sync set to settle. Within this time, a
-     * diverged peer that is stopping has left the set.
+     * The number of verification rounds to wait for the in-sync set to become stable. A diverged
+     * peer that is stopping leaves the set within this time.
      */
     private static final int SETTLING_ROUNDS = 3;
 
     /**
-     * The number of rounds without a healthy source after which a damaged replica rejoins its
-     * group.
+     * The number of verification rounds after which a damaged replica rejoins its group if there is
+     * no healthy replica to copy from.
      */
     private static final int SOURCELESS_ROUNDS_MAX = 20;
 
@@ -49,7 +49,10 @@ final class DivergenceRepair {
     private final Map<NodeId, Response> responses = new TreeMap<>();
     private long firstWrongIndex;
 
-    /** The next frame to compare in the backward search for the first wrong one; 0 when done. */
+    /**
+     * The index of the next log frame to compare in the backward search for the first diverged
+     * frame; 0 when the search is complete.
+     */
     private long searchIndex;
 
     private int rounds;
@@ -84,7 +87,10 @@ final class DivergenceRepair {
                 searchIndex);
     }
 
-    /** Returns whether the search needs another response from this peer. */
+    /**
+     * Records a peer's response, and returns whether the search for the first diverged log frame
+     * needs more digests from that peer.
+     */
     boolean accept(NodeId peer, Response response) {
         responses.put(peer, response);
         if (!response.isFromMaster() || searchIndex == 0) {
@@ -105,7 +111,10 @@ final class DivergenceRepair {
         return digests.isEmpty() ? 0 : digests.getLast().index() - 1;
     }
 
-    /** Performs the next repair step that this round's responses allow. */
+    /**
+     * Ends a verification round, and performs the next repair step if the peers' responses allow
+     * it.
+     */
     void endRound() {
         Map<NodeId, Response> peers = new TreeMap<>(responses);
         responses.clear();
@@ -155,8 +164,8 @@ final class DivergenceRepair {
     }
 
     /**
-     * Returns the in-sync peers that will keep voting. Diverged replicas stop in the order of their
-     * ids.
+     * Returns the in-sync peers that will still count toward the quorum after this replica has
+     * stopped. Diverged replicas stop in the order of their ids.
      */
     private Set<NodeId> remaining(Map<NodeId, Response> peers) {
         Set<NodeId> remaining = new TreeSet<>();

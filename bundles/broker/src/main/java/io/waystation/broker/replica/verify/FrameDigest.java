@@ -28,7 +28,10 @@ record FrameDigest(long index, Term term, long position, int checksum) {
         return frame == null ? null : of(frame);
     }
 
-    /** Returns a bounded number of the newest frames of a range, newest first. */
+    /**
+     * Returns the digests of the newest log frames in an index range, newest first. Their number is
+     * bounded.
+     */
     static List<FrameDigest> window(MessageLog log, long afterIndex, long throughIndex) {
         List<FrameDigest> digests = new ArrayList<>();
         long bytes = 0;
@@ -70,7 +73,8 @@ record FrameDigest(long index, Term term, long position, int checksum) {
 
     /**
      * Returns whether two digests have the same index and term but different content. Frames with
-     * different terms are left to the strategy, which resolves them after an unclean election.
+     * different terms do not count, because the replication strategy reconciles them after an
+     * unclean election.
      */
     boolean contradicts(FrameDigest other) {
         return index == other.index && term.equals(other.term) && !equals(other);

@@ -29,8 +29,8 @@ public final class MasterProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MasterProbe.class);
 
     /**
-     * The consecutive rounds for which a master must be seen. This is longer than a master keeps
-     * its role after losing its quorum or lease.
+     * The number of consecutive polls in which a healthy master must respond. They take longer than
+     * a master keeps its role after losing its quorum or lease.
      */
     private static final int ROUNDS_MIN = 4;
 
@@ -40,7 +40,10 @@ public final class MasterProbe implements AutoCloseable {
     private final Set<NodeId> masters = ConcurrentHashMap.newKeySet();
     private int rounds;
 
-    /** Opens the verifier's channel. The {@link ReplicaVerifier} must be closed. */
+    /**
+     * Opens the channel that the {@link ReplicaVerifier} normally uses to reach the peers. That
+     * verifier must be closed.
+     */
     public MasterProbe(GroupName group, NodeTransport transport) {
         this.transport = transport;
         channel = transport.open(ReplicaVerifier.channelName(group), new Listener());

@@ -43,8 +43,8 @@ public final class ReplicaVerifier implements AutoCloseable {
     static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * How long the master keeps the alarm raised, because a rebuild can finish before a console
-     * polls.
+     * How long the master keeps the alarm for a diverged replica raised. The alarm outlasts the
+     * rebuild, which can finish before a console polls for alarms.
      */
     private static final long ALARM_MS = TimeUnit.HOURS.toMillis(1);
 
@@ -71,7 +71,8 @@ public final class ReplicaVerifier implements AutoCloseable {
     private volatile @Nullable DivergenceRepair repair;
 
     /**
-     * The id of the current requests. It is incremented whenever earlier responses must be ignored.
+     * The id of the digest requests that are currently sent to the peers. It is incremented
+     * whenever earlier responses must be ignored.
      */
     private long requestId;
 
@@ -81,15 +82,15 @@ public final class ReplicaVerifier implements AutoCloseable {
     private volatile boolean isOpen;
 
     /**
-     * The services that a repair uses.
+     * The services needed to repair a diverged or damaged replica.
      *
      * @param defaults this node's options for the group
      */
     public record Repairs(Quarantine quarantine, Rebuilds rebuilds, GroupOptions defaults) {}
 
     /**
-     * Starts verifying. Call before a strategy is attached. The store must stay open until the
-     * verifier is closed.
+     * Starts comparing this replica's log with those of its peers. Must be called before a
+     * replication strategy is attached. The store must stay open until the verifier is closed.
      */
     public ReplicaVerifier(
             VerifiedReplica local,
@@ -284,7 +285,10 @@ public final class ReplicaVerifier implements AutoCloseable {
         channel.send(peer, response.encode());
     }
 
-    /** Runs a step and logs its failure, once if it repeats. The next round retries the step. */
+    /**
+     * Runs a verification or repair step and logs its failure. A failure that repeats is logged
+     * only once. The next verification round retries the step.
+     */
     private void attempt(Runnable step) {
         try {
             step.run();

@@ -39,8 +39,8 @@ final class RecordMessagesTest {
         send(half("open"));
         group.executor.run();
         long mirrored = group.store.log().bounds().lastIndex();
-        // This message shares a record with a recall, whose TIMER_END entry must not be mistaken
-        // for a delivery.
+        // This message is written to the same log record as the recall of a delayed message. The
+        // recall's TIMER_END entry must not be mistaken for a delivery.
         group.send("T", 1, "before a recall");
         recall();
         group.engine

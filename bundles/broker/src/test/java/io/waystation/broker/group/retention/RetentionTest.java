@@ -139,7 +139,8 @@ final class RetentionTest {
         GroupFixture aging = new GroupFixture(new MemoryGroupStore(), true, AN_HOUR).started();
         aging.send("T", 0, "old");
         aging.executor.run();
-        // Advancing the clock in one step runs only one tick, and retention runs on every tenth.
+        // Advancing the clock in one step runs only one timer tick. Retention runs on every tenth
+        // tick, so it does not run here.
         aging.environment.advanceMs(7_200_000);
         aging.executor.run();
         assertEquals(List.of("old"), aging.bodies("T", 0));

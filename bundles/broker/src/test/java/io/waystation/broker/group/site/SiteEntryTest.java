@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 class SiteEntryTest {
-    /** The released encoding of version 1. These bytes must never change. */
+    /**
+     * A site entry as encoded by format version 1, which has been released. These bytes must never
+     * change.
+     */
     private static final String STORED =
             "0101"
                     + "0000000000000064"
