@@ -20,8 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Serves the API, metrics and health checks on a node without the console role. The port is
- * optional: the node also starts if it cannot be opened.
+ * Serves the HTTP API, metrics and health checks on a node without the console role. The node still
+ * starts if the API port cannot be opened.
  */
 @Component(
         service = {},
@@ -32,8 +32,8 @@ public final class ApiComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ApiComponent.class);
 
     /**
-     * The file from which the local command line reads the API's URL, because the READY line lists
-     * only roles.
+     * The file from which local CLI commands read the API's URL. The URL is not in the node's READY
+     * line, which lists only the endpoints of roles.
      */
     private final Path urlFile;
 

@@ -81,7 +81,10 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
         return (isSecure ? "https://" : "http://") + name + ":" + port;
     }
 
-    /** Returns the startup note that describes how the console is exposed. */
+    /**
+     * Returns the message for the operator at startup that says who can reach the console and
+     * whether it uses HTTPS.
+     */
     String note(@Nullable ServerKey key) {
         if (key != null) {
             return (isOpen ? "open to other machines" : "for this machine only")

@@ -69,9 +69,10 @@ public final class ConsoleComponent {
     private final ServiceRegistration<ConsoleComponent> registration;
 
     /**
-     * Opens the console's port and reports the role as ready.
+     * Opens the console's port and reports the console role as ready.
      *
-     * @param api a reference to the API service, which the listener activates in the background
+     * @param api a reference to the HTTP API service, which {@link HttpListener} activates in the
+     *     background
      */
     @Activate
     public ConsoleComponent(

@@ -75,11 +75,12 @@ public final class ConsoleServer {
     }
 
     /**
-     * Starts the server on a bound channel. Sets the thread's context class loader meanwhile,
+     * Starts the server on a bound channel. It temporarily sets the thread's context class loader,
      * because the embedded libraries load their classes through it.
      *
      * @param key the HTTPS key, or null for plain HTTP
-     * @param areMetricsOpen whether direct loopback requests for metrics need no token
+     * @param areMetricsOpen whether metrics requests that come directly from this machine are
+     *     allowed without a token
      * @param hasConsole false to serve only the API, metrics and health checks
      */
     static ConsoleServer start(
@@ -182,7 +183,8 @@ public final class ConsoleServer {
         sessions.setMaxInactiveInterval(IDLE_SESSION_S);
         sessions.getSessionCookieConfig().setName("waystation-session");
         sessions.getSessionCookieConfig().setSecure(isSecure);
-        // List the classes explicitly, because there is no class path scanning inside a bundle.
+        // Pass the annotated classes to Vaadin's initializers explicitly, because there is no class
+        // path scanning inside an OSGi bundle.
         initialize(context, new LookupServletContainerInitializer(), LookupInitializer.class);
         initialize(context, new RouteRegistryInitializer(), Views.ROUTES);
         initialize(

@@ -110,8 +110,9 @@ final class HttpListener {
     }
 
     /**
-     * Starts the server in the background: with a console once the other roles are running, and
-     * otherwise at the first connection.
+     * Starts the web server on a background thread. If it hosts the console, it starts once the
+     * node's other roles are running. If it serves only the API, it starts when the first
+     * connection arrives.
      */
     synchronized void start(BundleContext context, ServiceReference<HttpApi> api) {
         starter = Thread.ofPlatform().daemon().name("console-start").start(() -> run(context, api));
@@ -195,8 +196,8 @@ final class HttpListener {
             isClosed = true;
             running = server;
             thread = starter;
-            // Interrupt the thread only while it waits, because an interrupt breaks the
-            // initialization of H2 and Vaadin.
+            // Interrupt the starter thread only if it has not begun to start the server, because an
+            // interrupt breaks the initialization of H2 and Vaadin.
             if (thread != null && !isStarting) {
                 thread.interrupt();
             }

@@ -119,7 +119,8 @@ class NodeProcessTest {
                 String state = state(thread);
                 int nameEnd = state.lastIndexOf(')');
                 if (nameEnd > 0 && state.substring(0, nameEnd).contains(name)) {
-                    // In proc(5), nice is field 19, and field 3 is the first one after the name.
+                    // According to proc(5), the nice value is field 19 of the stat file. The fields
+                    // after the thread name start at field 3, so it has index 16 here.
                     values.add(Integer.parseInt(state.substring(nameEnd + 2).split(" ", -1)[16]));
                 }
             }

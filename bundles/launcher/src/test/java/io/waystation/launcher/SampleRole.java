@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A stub name server role that only opens its port and reports readiness. The node id {@code
- * fails}, {@code late} or {@code hangs} makes it fail to start, start slowly or hang on shutdown.
+ * A stub name server role that only opens its port and reports readiness. Special node ids simulate
+ * faults: {@code fails} makes it fail to start, {@code late} makes it start slowly, and {@code
+ * hangs} makes it hang on shutdown.
  */
 final class SampleRole {
 

@@ -19,7 +19,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Observes the fsync calls of the settings editor with Flight Recorder. */
+/**
+ * Tests that the settings editor writes its files durably, by recording its fsync calls with Java
+ * Flight Recorder.
+ */
 final class SettingsDurabilityTest {
     @Test
     void fsyncsTheFallbackThenTheSettingsAndTheirDirectory(@TempDir Path directory)

@@ -38,7 +38,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     private final Map<GroupName, GroupLink> links = new ConcurrentHashMap<>();
 
     /**
-     * Opens the port and starts the link.
+     * Opens the disaster-recovery link's port and starts the link.
      *
      * @throws WaystationException ({@code ERROR}) if the port cannot be opened
      */
@@ -82,7 +82,10 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
         }
     }
 
-    /** Starts and stops group links as replicas are added to and removed from this node. */
+    /**
+     * Starts a {@link GroupLink} for each replica that was added to this node, and stops it for
+     * each replica that was removed.
+     */
     private void scan() {
         List<SiteGroup> current = host.groups().list();
         for (GroupLink link : List.copyOf(links.values())) {
@@ -169,8 +172,8 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                     && target.status().epoch().isLinked()
                     && master(group, source.node().site()).status().epoch().logId()
                             == target.status().epoch().logId()) {
-                // The target automatically follows a later epoch of its own log, so it needs no
-                // reseed request.
+                // The source site has just been promoted to a later site epoch of the same log. The
+                // target site follows it automatically, so no reseed request is needed.
                 return;
             }
         }
@@ -184,8 +187,8 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     }
 
     /**
-     * Returns the result of a switchover or failover that had nothing to change. Fails with {@code
-     * RETRY} if the target does not accept writes.
+     * Builds the result of a switchover or failover whose target site is already the primary. Fails
+     * with {@code RETRY} if that site does not accept writes.
      */
     private static DisasterRecovery.Transition unchanged(ReplicaView target) {
         if (!target.isWritable()) {

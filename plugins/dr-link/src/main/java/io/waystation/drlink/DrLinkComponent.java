@@ -31,8 +31,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the link on a node whose settings configure one; otherwise opens no port and starts no
- * thread.
+ * The OSGi component that runs the disaster-recovery link if the node's settings configure one.
+ * Otherwise it opens no port and starts no thread.
  */
 @Component(
         service = {},
@@ -41,8 +41,9 @@ import java.util.concurrent.TimeUnit;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DrLinkComponent {
     /**
-     * The duration of a site lease, well above the time of a local election. It is not a setting,
-     * because all nodes must use the same value.
+     * The duration of a site lease, which permits the primary site to accept writes. It is much
+     * longer than a master election within a site. It is not configurable, because all nodes must
+     * use the same value.
      */
     private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(10);
 

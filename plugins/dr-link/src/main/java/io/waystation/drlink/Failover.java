@@ -31,8 +31,8 @@ final class Failover {
     private final NewGroups newGroups;
 
     /**
-     * The epoch number that an earlier attempt of the current failover chose, and may already have
-     * sent to the voters.
+     * The site epoch number that an earlier attempt of the current failover chose. That attempt may
+     * already have sent it to the voters.
      */
     private volatile int chosenEpoch;
 
@@ -69,8 +69,8 @@ final class Failover {
 
     private void requirePromotable(SiteStatus own) {
         long end = own.committed().position();
-        // A mirror that has not yet received its first snapshot also counts as empty. Its only
-        // record is the one that marks its log as stale.
+        // A mirror that has not yet received its first snapshot also counts as empty. Its log holds
+        // only one record, which marks the log as stale (to be replaced by a snapshot).
         boolean isEmpty =
                 end == 0
                         || (own.role() == SiteRole.STALE
@@ -107,9 +107,9 @@ final class Failover {
     private synchronized SiteEpoch advance(SiteEpoch initial) {
         SiteStatus own = context.status();
         if (own.role() == SiteRole.PRIMARY && context.options().witness() != null) {
-            // A restarted primary normally waits for a report from the other site before it accepts
-            // writes. End that wait, because the site lease already prevents both sites from
-            // writing.
+            // A restarted primary normally waits for a status report from the other site before it
+            // accepts writes. Skip that wait, because the site lease already guarantees that at
+            // most one site accepts writes.
             context.group().authority().observe(own.epoch().number(), "", "");
         }
         if (own.role() == SiteRole.STALE) {
@@ -160,8 +160,9 @@ final class Failover {
     }
 
     /**
-     * Returns the number of the new site epoch. A mirror that is in the latest epoch uses the next
-     * number, because only that mirror can succeed the epoch.
+     * Returns the number of the site epoch that this failover starts. If this site is the mirror in
+     * the latest known epoch, it uses the next number, because no other site can start the epoch
+     * that follows.
      *
      * <p>In any other case, the other site may have been promoted without reporting it, so at least
      * one number is skipped. One site then uses odd numbers and the other even ones, so they never
@@ -232,10 +233,10 @@ final class Failover {
     }
 
     /**
-     * Returns whether the primary became reachable again within the last lease period. No failover
-     * happens during that period, so that the primary can renew its lease. Without this delay, a
-     * lagging mirror would catch up until the loss is within the limit, and then take over and lose
-     * the remaining records.
+     * Returns whether the primary became reachable again within the last lease period. Automatic
+     * failover is suspended during that period, so that the primary can renew its lease. Otherwise
+     * a lagging mirror would fetch records only until the possible data loss is within the limit.
+     * It would then take over and lose the remaining records.
      */
     private boolean hasPeerJustReturned() {
         boolean isReachable = context.peer().isPresent();

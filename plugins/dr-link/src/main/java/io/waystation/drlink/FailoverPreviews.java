@@ -5,7 +5,10 @@ import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
-/** Describes what a failover keeps and loses, from the latest reports. Thread-safe. */
+/**
+ * Describes which messages a site failover would keep and which it would lose, based on the nodes'
+ * latest status reports. Thread-safe.
+ */
 record FailoverPreviews(LinkOptions options, Topology topology) {
     DisasterRecovery.FailoverPreview of(GroupName group, String site) {
         ReplicaView target = topology.master(site, group).orElse(null);

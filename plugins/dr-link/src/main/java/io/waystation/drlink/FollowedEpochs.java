@@ -21,8 +21,8 @@ record FollowedEpochs(LinkOptions options, Topology topology) {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedEpochs.class);
 
     /**
-     * Records each epoch that started with a failover to this site and that the other site has
-     * joined.
+     * Creates a marker file for each site epoch that began with a failover to this site, once the
+     * other site has joined that epoch.
      */
     void record() {
         for (GroupName group : topology.groups()) {

@@ -6,9 +6,9 @@ import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 
 /**
- * Finds the longest common prefix of this replica's log and the other site's. Equal positions and
- * site epochs prove nothing, because a restored or rolled-back site reuses them. Thread-safe;
- * blocks.
+ * Finds the longest common prefix of this replica's log and the other site's log. Equal positions
+ * and site epochs do not prove that the records are equal, because a restored or rolled-back site
+ * reuses both. Thread-safe; its methods block.
  *
  * @param other the other site's master
  */

@@ -112,8 +112,9 @@ final class GroupLink implements AutoCloseable {
                                         .authority()
                                         .observeFeatureLevel(peer.status().featureLevel()));
         try {
-            // Link a new group before calling observePeer, which allows a newly started primary to
-            // accept writes. The group's log then begins with its first site epoch.
+            // Start the first site epoch of a new group before calling observePeer, because that
+            // call allows a newly started primary to accept writes. The group's log then begins
+            // with the record of its first site epoch.
             context.peer().ifPresent(peer -> linkIfNew(own, peer.status()));
         } finally {
             observePeer(own);
@@ -130,8 +131,8 @@ final class GroupLink implements AutoCloseable {
                                     options.peerSite(),
                                     Advice.failover(options.site(), context.name())));
         }
-        // Never fail over automatically to a diverged log. The voters can limit the data loss only
-        // if this log is a prefix of the primary's.
+        // Never fail over automatically if this site's log has diverged from the primary's. The
+        // voters can limit the data loss only if this log is a prefix of the primary's.
         if (!fetcher.hasDiverged(own)) {
             failover.promoteIfPrimaryIsLost();
         }
@@ -165,8 +166,8 @@ final class GroupLink implements AutoCloseable {
         SiteStatus peer = known.get().status();
         boolean isSameLog = !own.epoch().isLinked() || own.epoch().logId() == peer.epoch().logId();
         int epoch = isSameLog ? peer.epoch().number() : 0;
-        // Any replica can prove that a later epoch exists, but only a master can prove that none
-        // does.
+        // A report from any replica of the other site can prove that a later site epoch exists.
+        // Only a report from that site's master can prove that none exists.
         boolean isAboutToLink =
                 own.role() == SiteRole.UNLINKED
                         && !own.isMaster()

@@ -10,7 +10,7 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** The dependencies that the components of one replica's link share. */
+/** The dependencies that are shared by the components of one replica's disaster-recovery link. */
 record LinkContext(
         SiteGroup group,
         LinkOptions options,
@@ -31,7 +31,7 @@ record LinkContext(
                                         "The replica of group " + name() + " is closed"));
     }
 
-    /** Returns the reachable master at the other site. */
+    /** Returns the group's master at the other site, or empty if it is not reachable. */
     Optional<ReplicaView> peer() {
         return topology.master(options.peerSite(), name());
     }

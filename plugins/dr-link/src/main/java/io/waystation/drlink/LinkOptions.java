@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The settings of the link on one node.
+ * The disaster-recovery link settings of one node.
  *
- * @param site this node's site, or {@link #WITNESS}
+ * @param site the name of this node's site, or {@link #WITNESS}
  * @param sites the link addresses of all nodes of both sites; empty on the witness
  * @param witness the address of the witness, or null if failover is manual
- * @param votes the directory for this node's votes
+ * @param votes the directory in which this node stores its votes on site leases
  */
 public record LinkOptions(
         NodeId node,
@@ -27,16 +27,19 @@ public record LinkOptions(
         @Nullable InetSocketAddress witness,
         Path votes,
         Limits limits) {
-    /** The site name of a node that only votes. */
+    /**
+     * The site name of the witness, a node that stores no messages and only votes on site leases.
+     */
     public static final String WITNESS = "witness";
 
     /**
-     * The limits of the link.
+     * The lag, bandwidth and lease limits of the disaster-recovery link.
      *
-     * @param lagBytesMax the recovery-point limit of each group
-     * @param lagAction the primary's action at that limit
-     * @param bytesPerSecond the maximum rate at which this node receives from the other site, or 0
-     *     for no limit
+     * @param lagBytesMax the recovery-point limit: the number of bytes by which a group's mirror
+     *     may lag behind the primary
+     * @param lagAction what the primary does when the lag reaches that limit
+     * @param bytesPerSecond the maximum rate at which this node receives data from the other site,
+     *     or 0 for no limit
      * @param leaseNs the duration of a site lease, which must be the same on all nodes
      */
     public record Limits(long lagBytesMax, LagAction lagAction, long bytesPerSecond, long leaseNs) {
@@ -49,7 +52,10 @@ public record LinkOptions(
         }
     }
 
-    /** How a primary enforces the recovery-point limit. */
+    /**
+     * What a primary does when the mirror's lag reaches the configured maximum (the recovery-point
+     * limit).
+     */
     public enum LagAction {
         /** Only raises an alarm. */
         ALARM,
@@ -58,7 +64,7 @@ public record LinkOptions(
          * the limit.
          */
         THROTTLE,
-        /** Refuses writes at the limit. */
+        /** Refuses writes once the lag reaches the limit. */
         REFUSE
     }
 

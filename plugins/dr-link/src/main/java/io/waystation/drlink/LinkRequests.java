@@ -20,7 +20,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/** Serves the requests of {@link RemoteNode}. Thread-safe; blocks. */
+/**
+ * Handles the requests that other nodes send through {@link RemoteNode}. Thread-safe; its methods
+ * block.
+ */
 record LinkRequests(
         LinkOptions options,
         LinkHost host,

@@ -14,7 +14,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Derives the state of a group's link from the latest reports. Thread-safe; does not block. */
+/**
+ * Derives the state of a broker group's disaster-recovery link from the nodes' latest status
+ * reports. Thread-safe; does not block.
+ */
 record LinkStates(LinkOptions options, Topology topology) {
     static final String MIRRORING = "mirroring";
 
@@ -193,7 +196,8 @@ record LinkStates(LinkOptions options, Topology topology) {
         }
         LogPoint ahead = primary.get().status().committed();
         LogPoint behind = mirror.get().status().committed();
-        // The two reports are not simultaneous, so the mirror can appear to be ahead.
+        // The two sites' status reports are taken at different times, so the mirror can appear to
+        // be ahead of the primary.
         return ahead.bytes() <= behind.bytes()
                 ? new DisasterRecovery.Lag(0, 0, 0)
                 : new DisasterRecovery.Lag(

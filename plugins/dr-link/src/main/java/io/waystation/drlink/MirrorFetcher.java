@@ -71,8 +71,8 @@ final class MirrorFetcher {
         if (own.role() == SiteRole.FENCED
                 && after.position() > 0
                 && after.position() != source.status().epoch().forkPosition()) {
-            // This former primary's log does not end where the new primary's epoch branched off, so
-            // it cannot resume by fetching.
+            // This site is a former primary, and its log does not end at the position where the new
+            // primary's epoch branched off. It therefore cannot catch up just by fetching records.
             recover(own, source, LogSource.Match.UNAVAILABLE);
             return;
         }
@@ -106,7 +106,10 @@ final class MirrorFetcher {
         }
     }
 
-    /** Marks this site's log as stale at an operator's request. Its data will be quarantined. */
+    /**
+     * Marks this site's log as stale at an operator's request, so that it is replaced by a snapshot
+     * from the primary. The existing data will be quarantined.
+     */
     void reseed() {
         context.topology().refresh();
         ReplicaView source = context.requirePeer();
@@ -130,7 +133,8 @@ final class MirrorFetcher {
                 context.name(),
                 source.node().site());
         SiteAuthority authority = context.group().authority();
-        // Pause writes, because this site may also be a primary if the logs are unrelated.
+        // Pause writes while the logs are compared. If the two sites have unrelated logs, this site
+        // may also be accepting writes as a primary.
         LogPoint end = Workers.await(authority.pause(Switchover.PAUSE_MS));
         try {
             boolean isPrefix = new ForkSearch(context, source).commonPosition() == end.position();
@@ -149,8 +153,9 @@ final class MirrorFetcher {
         if (source.isPrimary()) {
             return theirs.number() >= own.epoch().number() || theirs.logId() != own.epoch().logId();
         }
-        // Also follow a mirror that is one epoch ahead. In a switchover, the old primary becomes a
-        // mirror before this site has fetched its last record.
+        // Also fetch from the other site if it is a mirror that is one epoch ahead. During a
+        // switchover, the old primary becomes a mirror before this site has fetched its last
+        // record.
         return own.role() == SiteRole.MIRROR
                 && own.epoch().isLinked()
                 && source.status().role() == SiteRole.MIRROR

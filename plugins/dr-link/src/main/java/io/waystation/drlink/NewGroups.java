@@ -30,7 +30,11 @@ final class NewGroups {
         this.context = context;
     }
 
-    /** Starts the first epoch of an empty group that no other site is known to have. */
+    /**
+     * Makes this site the primary of a new, empty broker group while the other site is lost, by
+     * starting the group's first site epoch. Does nothing if the other site is known to have the
+     * group.
+     */
     void claimIfSurvivor(SiteStatus own) {
         LinkOptions options = context.options();
         if (!own.isMaster()
@@ -61,16 +65,19 @@ final class NewGroups {
                 options.peerSite());
     }
 
-    /** Returns whether this site has linked groups and is the primary of each. */
+    /**
+     * Returns whether this site is the primary of every linked group, and at least one such group
+     * exists. A group is linked once its first site epoch has started.
+     */
     boolean isPrimaryOfAllLinkedGroups() {
         List<ReplicaView> linked = linkedGroupsAt(context.options().site());
         return !linked.isEmpty() && linked.stream().allMatch(ReplicaView::isPrimary);
     }
 
     /**
-     * Returns whether all linked groups have failed over and the other site has not rejoined since.
-     * Without a witness, an unreachable site may only be partitioned, and may create the same group
-     * too.
+     * Returns whether every linked group has failed over to this site, and the other site has not
+     * rejoined since. This evidence is required when there is no witness, because an unreachable
+     * site may only be partitioned and may create the same group itself.
      */
     private boolean isOtherSiteDeclaredLost() {
         List<SiteEpoch> own = epochsAt(context.options().site());
@@ -95,8 +102,8 @@ final class NewGroups {
     }
 
     /**
-     * Returns the id for an unlinked log: the id that the witness has recorded, or otherwise a new
-     * one.
+     * Returns the log id for a group that has no site epoch yet: the id that the witness has
+     * recorded for the group, or otherwise a new one.
      */
     long logId() {
         return context.topology()
@@ -125,8 +132,8 @@ final class NewGroups {
                             witness ->
                                     witness.assignLog(context.name(), own.epoch().logId(), true));
         } catch (WaystationException e) {
-            // A witness of an earlier release rejects this request. That is harmless, because such
-            // a witness also prevents either site from claiming a new group.
+            // A witness that runs an earlier release rejects this request. That is harmless,
+            // because with such a witness neither site can make itself the primary of a new group.
             LOG.debug("The witness did not record the log of group {}", context.name(), e);
         }
     }

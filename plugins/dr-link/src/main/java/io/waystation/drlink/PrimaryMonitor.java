@@ -21,9 +21,9 @@ final class PrimaryMonitor {
     private static final int LEASES_BEFORE_ALARM = 3;
 
     /**
-     * How long an alarm stays active after it was last raised. It is raised repeatedly while its
-     * cause lasts. The duration exceeds the consoles' poll interval of ten seconds, so that they do
-     * not miss it.
+     * How long an alarm stays active after it was last raised. An alarm is raised repeatedly while
+     * its cause lasts. The duration exceeds the consoles' poll interval of ten seconds, so that no
+     * console misses an alarm.
      */
     private static final long ALARM_MS = 15_000;
 
@@ -63,8 +63,8 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Returns whether the voters have ended the epoch, and will therefore grant no further lease
-     * for it. Thread-safe.
+     * Returns whether the voters have reported the site epoch as revoked or superseded by a later
+     * one. They will then grant no further lease for it. Thread-safe.
      */
     boolean hasEnded(SiteEpoch epoch) {
         return lease != null && lease.hasEnded(epoch);
@@ -87,8 +87,8 @@ final class PrimaryMonitor {
             healthyNs = nowNs;
             return;
         }
-        // Measure immediately, because the link is not shown as mirroring before the first
-        // measurement.
+        // Measure the mirror's lag immediately, because the link's state is not shown as
+        // "mirroring" before the first measurement.
         if (lagMs < 0 && mirrored != null && own.role() == SiteRole.PRIMARY) {
             lagMs = oldestUnmirroredMs(mirrored);
         }
@@ -116,9 +116,9 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Returns whether to stop renewing the site lease. That applies if this master's disk has
-     * stalled and a healthy mirror can take over without loss. If this site elects a new master
-     * before the lease expires, the new master renews it.
+     * Returns whether this master should stop renewing the site lease. It should if its disk has
+     * stalled and a healthy mirror can take over without data loss. If this site elects a new
+     * master before the lease expires, the new master renews it.
      */
     private boolean shouldStepDown(SiteStatus own) {
         return context.isDiskStalled().getAsBoolean()
@@ -136,13 +136,14 @@ final class PrimaryMonitor {
     }
 
     /**
-     * Returns the log size up to which the primary may write. If the lag action refuses writes,
-     * this is the mirror's size plus the allowed lag. Otherwise the limit advances before writes
-     * reach it.
+     * Returns the write limit for the site lease: the log size up to which the primary may write.
+     * If the configured lag action refuses writes, the limit is the mirror's log size plus the
+     * allowed lag. Otherwise the limit keeps moving ahead of the primary's log, so that writes
+     * never reach it.
      *
-     * <p>An advancing limit stays only about half of the allowed lag ahead of the log, because
-     * voters judge the possible data loss by the highest limit that they have granted. With a
-     * higher limit, a mirror that has just reconnected could not take over, however small its lag.
+     * <p>A moving limit stays only about half of the allowed lag ahead of the log, because voters
+     * estimate the possible data loss from the highest limit that they have granted. With a higher
+     * limit, a mirror that has just reconnected could not take over, however small its lag.
      */
     private long bytesLimit(LogPoint own, @Nullable LogPoint mirrored) {
         long ahead = own.bytes() + (limits.lagBytesMax() + limits.throttledBytes()) / 2;

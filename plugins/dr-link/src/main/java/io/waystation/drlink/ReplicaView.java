@@ -10,7 +10,7 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.Objects;
 
 /**
- * The latest report about one replica.
+ * The latest status report about one replica, as polled from its node.
  *
  * @param isReachable whether the node responded to the latest poll
  * @param requestedNs when the report was requested, on the monotonic clock
@@ -25,7 +25,7 @@ record ReplicaView(
         return group.status() != null;
     }
 
-    /** Returns the status of an open replica. */
+    /** Returns the replica's disaster-recovery status. The replica must be open. */
     SiteStatus status() {
         return Objects.requireNonNull(group.status());
     }

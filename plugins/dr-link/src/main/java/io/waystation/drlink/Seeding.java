@@ -45,7 +45,10 @@ final class Seeding {
         this.seed = context.group().seed();
     }
 
-    /** Performs the next step if it is due, and returns whether the replica is being seeded. */
+    /**
+     * Performs the next step of initializing this replica from a snapshot, if one is due. Returns
+     * whether that initialization is in progress.
+     */
     boolean step(Runnable onProgress) {
         MirrorSeed.Progress own = seed.progress();
         List<ReplicaView> replicas =
@@ -98,10 +101,12 @@ final class Seeding {
     }
 
     /**
-     * Promotes this master although its log is stale, instead of completing the seeding. This
-     * object's lock keeps the replica from staging the snapshot during the promotion. That protects
-     * the old data, because no replica replaces its data until all have staged the snapshot.
-     * Thread-safe.
+     * Runs the promotion of this master to primary although its log is stale, instead of completing
+     * the seeding. Thread-safe.
+     *
+     * <p>The promotion holds this object's lock, so this replica cannot stage the snapshot at the
+     * same time. That protects the old data, because no replica replaces its data until all
+     * replicas have staged the snapshot.
      *
      * @throws WaystationException ({@code RETRY}) if the seeding can already complete without the
      *     other site

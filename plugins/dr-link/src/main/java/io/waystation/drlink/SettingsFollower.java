@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges the other site's users and settings into this site's. It runs only on the master of the
- * first linked group. Not thread-safe.
+ * Merges the other site's users and settings into this site's. Only one node per site does this:
+ * the master of the first broker group that is linked between the sites. Not thread-safe.
  */
 record SettingsFollower(LinkHost host, Topology topology, Map<GroupName, GroupLink> links) {
     private static final long ALARM_MS = 15_000;
@@ -34,8 +34,8 @@ record SettingsFollower(LinkHost host, Topology topology, Map<GroupName, GroupLi
                                     settings.merge(
                                             fetch(context, own), own.role() == SiteRole.PRIMARY));
         } catch (WaystationException e) {
-            // Raise no alarm for a retryable failure, because an unreachable site or controller
-            // already has its own.
+            // Raise no alarm for a retryable failure, because a separate alarm already reports an
+            // unreachable site or controller.
             if (e.category() != Category.RETRY) {
                 context.group()
                         .alarms()

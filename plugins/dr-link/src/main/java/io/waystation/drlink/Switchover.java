@@ -18,15 +18,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Transfers a group to the other site without data loss. Runs on the primary's master. The only
- * durable step is the commit of the record that names the new primary. If the switchover fails
- * before that commit, this site resumes writing. If it fails later, the other site takes over as
- * soon as it has fetched the record.
+ * Moves the primary role of a broker group to the other site without data loss. Runs on the
+ * primary's master. The only durable step is the commit of the record that names the new primary.
+ * If the switchover fails before that commit, this site resumes writing. If it fails later, the
+ * other site takes over as soon as it has fetched the record.
  */
 record Switchover(LinkContext context) {
     /**
-     * The maximum pause of writes. The broker resumes them afterwards, even if the plugin has been
-     * stopped.
+     * The maximum time for which a switchover pauses writes. The broker resumes writes after this
+     * time, even if the plugin has been stopped.
      */
     static final long PAUSE_MS = 30_000;
 
@@ -66,8 +66,8 @@ record Switchover(LinkContext context) {
     }
 
     /**
-     * Pauses writes, verifies that both sites have the same digest, and assigns the group to the
-     * mirror. Returns that digest.
+     * Pauses writes, verifies that the logs of both sites have the same digest, and makes the
+     * mirror site the primary. Returns that digest.
      */
     private LogSource.Digest handOver(ReplicaView mirror) {
         SiteAuthority authority = context.group().authority();

@@ -29,7 +29,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Polls the nodes of both sites and the witness, and keeps their latest reports. Thread-safe. */
+/**
+ * Polls the nodes of both sites and the witness, and caches their latest status reports.
+ * Thread-safe.
+ */
 final class Topology implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
     private static final long POLL_INTERVAL_MS = 250;
@@ -66,7 +69,10 @@ final class Topology implements AutoCloseable {
                                 "dr-poll-" + peer.remote.client(), POLL_INTERVAL_MS, peer::poll));
     }
 
-    /** Polls the nodes now and waits for them, except for those whose last poll timed out. */
+    /**
+     * Polls all nodes immediately and waits for their responses. It does not wait for nodes whose
+     * last poll timed out.
+     */
     void refresh() {
         peers.stream()
                 .filter(peer -> !peer.hasTimedOut)
@@ -119,7 +125,10 @@ final class Topology implements AutoCloseable {
                 .orElseThrow(() -> new WaystationException(Category.RETRY, noMaster(site, group)));
     }
 
-    /** Returns the master, or else the most advanced replica that has ever reported. */
+    /**
+     * Returns the reachable master of a group at a site. If there is none, returns the replica
+     * whose last report had the highest commit position, even if it is now unreachable.
+     */
     Optional<ReplicaView> lastKnown(String site, GroupName group) {
         return master(site, group)
                 .or(() -> known(site, group).filter(ReplicaView::isOpen).max(BY_PROGRESS));

@@ -27,7 +27,7 @@ final class Workers implements AutoCloseable {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-    /** Runs a step repeatedly on a new thread, with a pause after each run. */
+    /** Starts a thread that runs a task repeatedly, with a pause after each run. */
     void repeat(String name, long pauseMs, Runnable step) {
         threads.add(
                 Thread.ofPlatform()
@@ -46,7 +46,10 @@ final class Workers implements AutoCloseable {
                                 }));
     }
 
-    /** Waits, and returns false if the workers have been stopped. */
+    /**
+     * Sleeps for the given time or until the workers are stopped. Returns false if they have been
+     * stopped.
+     */
     boolean pause(long ms) {
         try {
             return !stopped.await(ms, TimeUnit.MILLISECONDS);
@@ -57,8 +60,8 @@ final class Workers implements AutoCloseable {
     }
 
     /**
-     * Repeats an attempt while it fails with {@code RETRY}, and throws its last failure at the
-     * timeout.
+     * Retries an operation for as long as it fails with {@code RETRY}. When the timeout expires,
+     * throws the last failure.
      */
     <T> T retry(long timeoutMs, Supplier<T> attempt) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);

@@ -1,22 +1,25 @@
 /**
  * The disaster-recovery link, which asynchronously mirrors each broker group's log from a primary
  * site to a mirror site. Each site has its own controller and replication strategy. An optional
- * witness node enables automatic failover.
+ * witness node enables automatic failover. A <em>site epoch</em> is a numbered period during which
+ * one site is the primary of a group.
  *
  * <h2>Protocol</h2>
  *
  * <p>Every node of both sites polls all configured nodes and the witness four times a second, over
- * mutual TLS. It derives its next step from their reports and from the durable state in its broker.
+ * mutual TLS. It derives its next step from their status reports and from the durable state in its
+ * broker.
  *
  * <ul>
  *   <li><b>Mirroring.</b> The mirror's master fetches committed records from the primary's master
  *       and proposes them unchanged to its own group. Each fetch identifies the mirror's last
  *       record by position and checksum, so the primary detects divergence.
  *   <li><b>Seeding.</b> A mirror that cannot resume from its log marks the log as stale. One
- *       replica downloads a snapshot and the others copy it. No replica retires its data before all
- *       have staged the same snapshot.
- *   <li><b>Switchover.</b> The primary pauses writes, waits for the mirror, compares digests, and
- *       commits one record that names the new primary. Nothing is lost.
+ *       replica downloads a snapshot and the others copy it. No replica replaces its old data
+ *       before all have staged the same snapshot.
+ *   <li><b>Switchover.</b> The primary pauses writes, waits for the mirror to catch up, compares
+ *       the digests of both logs, and commits one record that names the new primary. Nothing is
+ *       lost.
  *   <li><b>Site lease.</b> With a witness, the primary writes only while the witness or a majority
  *       of the mirror site's nodes grants it a lease; see {@link io.waystation.drlink.lease}.
  *   <li><b>Failover.</b> The mirror promotes itself in a new site epoch. With a witness, the voters
@@ -30,13 +33,15 @@
  * <ul>
  *   <li>A log entry names the primary site, and the broker enforces it. Removing the plugin never
  *       makes a mirror writable.
- *   <li>The plugin persists only votes, the witness's log ids and markers of followed epochs. It
- *       can be stopped or replaced at any step.
- *   <li>With a witness, every lease of an epoch expires before the next epoch is promoted by a
- *       failover. Without one, both sites can accept writes after a manual failover across a
- *       partition, which raises an alarm when they reconnect.
+ *   <li>The plugin persists only lease votes, the witness's mapping from groups to log ids, and a
+ *       marker file for each epoch that the other site has joined after a failover. It can be
+ *       stopped or replaced at any step.
+ *   <li>With a witness, every lease of an epoch expires before a failover starts the next epoch.
+ *       Without one, both sites can accept writes after a manual failover across a partition, which
+ *       raises an alarm when they reconnect.
  *   <li>The two sites never start different epochs of one log with the same number.
- *   <li>Positions and epochs do not prove that two logs are equal; only lineages and checksums do.
+ *   <li>Equal positions and epoch numbers do not prove that two logs are equal. Only their lineages
+ *       (histories of epochs) and record checksums do.
  *   <li>If a mirror diverges from the primary within one epoch, neither copy is replaced until an
  *       operator decides.
  * </ul>

@@ -99,7 +99,10 @@ final class ClientRun {
                         + (server.cpuSeconds() - serverCpuSeconds));
     }
 
-    /** A method of consuming a topic: pull or POP. */
+    /**
+     * A way to consume a topic: with pull requests, or with POP (broker-managed delivery with
+     * per-message acknowledgement).
+     */
     private interface Consumption {
         void run(String topic, String group, CountDownLatch remaining) throws Exception;
     }

@@ -1,7 +1,7 @@
 package io.waystation.benchmark;
 
 /**
- * One measurement of a store.
+ * The result of one store benchmark measurement.
  *
  * @param batch the number of messages in a group commit
  * @param perSecond the throughput in messages per second

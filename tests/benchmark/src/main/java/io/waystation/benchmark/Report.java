@@ -166,7 +166,10 @@ final class Report {
         return figures.stream().mapToLong(Figure::failed).sum();
     }
 
-    /** Formats the median, followed by the minimum and maximum if there are several rounds. */
+    /**
+     * Formats the median of the samples, followed by their minimum and maximum if there are several
+     * benchmark rounds.
+     */
     private static <T> String range(List<T> samples, ToDoubleFunction<T> value, int digits) {
         double[] sorted = sorted(samples, value);
         if (sorted.length == 0) {

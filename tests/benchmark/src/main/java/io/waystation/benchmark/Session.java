@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One benchmark round for one server and flush mode. It measures every mode, and then the server's
- * {@link Footprint}.
+ * One benchmark round for one server and flush mode. It measures every workload ({@link Mode}), and
+ * then the server's {@link Footprint}.
  */
 final class Session {
     private static final int WARM_UP_GROUPS = 3;

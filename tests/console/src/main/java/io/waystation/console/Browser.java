@@ -29,14 +29,20 @@ import java.util.function.Supplier;
  */
 final class Browser implements AutoCloseable {
 
-    /** The browser's time zone. It differs from that of the nodes, which use the machine's. */
+    /**
+     * The browser's time zone. It deliberately differs from the nodes' time zone, which is the
+     * machine's default.
+     */
     static final ZoneId ZONE =
             ZoneId.of(
                     TimeZone.getDefault().getRawOffset() == Duration.ofHours(8).toMillis()
                             ? "Asia/Dubai"
                             : "Asia/Shanghai");
 
-    /** The timeout of every wait. It only detects a hang and is not a latency limit. */
+    /**
+     * The timeout of every wait for a page element or condition. It only detects a hang and is not
+     * a latency limit.
+     */
     private static final Duration TIMEOUT =
             Duration.ofSeconds(Long.getLong("browser.timeoutS", 180));
 
@@ -145,7 +151,7 @@ final class Browser implements AutoCloseable {
         type(fieldCss + " vaadin-time-picker", "%tT".formatted(instant.atZone(ZONE)));
     }
 
-    /** Directs later navigation to another node's console. */
+    /** Sets the base URL of later page loads to another node's console. */
     void moveTo(String otherRoot) {
         root = otherRoot;
     }
@@ -171,12 +177,15 @@ final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Waits until any matching element contains the text. */
+    /** Waits until any element that matches the CSS selector contains the text. */
     void seeText(String css, String text) {
         await(text + " in " + css, () -> sees(css, text) ? true : null);
     }
 
-    /** Returns whether any matching element contains the text now. */
+    /**
+     * Returns, without waiting, whether any element that matches the CSS selector contains the
+     * text.
+     */
     boolean sees(String css, String text) {
         return driver.findElements(By.cssSelector(css)).stream()
                 .anyMatch(element -> element.getText().contains(text));
@@ -340,7 +349,7 @@ final class Browser implements AutoCloseable {
         input.sendKeys(file.toAbsolutePath().toString());
     }
 
-    /** Waits until no matching element is visible. */
+    /** Waits until no element that matches the CSS selector is visible. */
     void seeGone(String css) {
         await(
                 "no " + css,
@@ -389,7 +398,8 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Clicks the last matching element, which belongs to the topmost dialog if several are open.
+     * Clicks the last element that matches the CSS selector. If several dialogs are open, that
+     * element belongs to the topmost one.
      */
     void click(String css) {
         await(
@@ -469,8 +479,8 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Takes screenshots until two in a row are equal, because dialogs fade in. Returns the last one
-     * if the page keeps changing.
+     * Returns a screenshot once two consecutive screenshots are equal, so that dialogs have
+     * finished fading in. Returns the last one if the page keeps changing.
      */
     private byte[] stableScreenshot() {
         byte[] seen = driver.getScreenshotAs(OutputType.BYTES);

@@ -88,17 +88,24 @@ final class ConsoleCluster implements AutoCloseable {
         return nodes.master();
     }
 
-    /** Runs a command once on the first node. It must succeed. */
+    /**
+     * Runs a {@code waystation} command once on the first node, and fails the test unless it
+     * succeeds.
+     */
     void run(String... command) {
         nodes.run(FIRST, command);
     }
 
-    /** Waits until all three replicas of every group are in sync and can take over. */
+    /**
+     * Waits until all three replicas of every broker group are in sync and can be elected master.
+     */
     void awaitInSync() {
         nodes.awaitInSync(FIRST);
     }
 
-    /** Waits until the current members of every group are in sync and can take over. */
+    /**
+     * Waits until the current members of every broker group are in sync and can be elected master.
+     */
     void awaitStable() {
         nodes.awaitStable(FIRST);
     }

@@ -77,7 +77,7 @@ final class ConsoleNode implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** Returns the end of the node's output. */
+    /** Returns the last lines of the node's log output. */
     String output() {
         return server.logTail();
     }
@@ -143,7 +143,10 @@ final class ConsoleNode implements AutoCloseable {
         browser.seePath("/");
     }
 
-    /** Runs a command once and returns its JSON output. It must succeed. */
+    /**
+     * Runs a {@code waystation} command once and returns its JSON output. Fails the test unless the
+     * command succeeds.
+     */
     JsonNode run(String... command) {
         Outcome outcome = executeForJson(command);
         if (outcome.code() != 0) {

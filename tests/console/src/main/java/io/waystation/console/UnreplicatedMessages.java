@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes messages that only the first node stores, and then kills that node. The third node must
- * not host a replica. It stays up to preserve the controller's quorum and to serve the console.
+ * A test fixture that writes messages which only the first node stores, and then kills that node.
+ * The third node must not host a replica. It stays up to preserve the controller's quorum and to
+ * serve the console.
  */
 final class UnreplicatedMessages {
 
@@ -62,14 +63,14 @@ final class UnreplicatedMessages {
                 .timeoutMs((int) ConsoleCluster.TIMEOUT.toMillis());
     }
 
-    /** Returns whether the messages are in quarantine. */
+    /** Returns whether the unreplicated messages have been quarantined. */
     boolean areQuarantined() {
         return cluster.query("quarantine", "list").toString().contains(TOPIC);
     }
 
     /**
-     * Returns the bodies of all readable messages of the topic. Retries reads that fail after the
-     * election.
+     * Returns the bodies of all readable messages of the test topic. Reads are retried, because
+     * they can fail just after a master election.
      */
     List<String> stored() {
         return Awaitility.await()

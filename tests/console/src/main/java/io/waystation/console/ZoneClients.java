@@ -35,8 +35,8 @@ record ZoneClients(Browser browser, ConsoleCluster cluster, String topic) {
     }
 
     /**
-     * Checks that a client that declares no zone is assigned to the given zone, which must have no
-     * master.
+     * Checks that traffic from a client that declares no zone is attributed to the given zone. That
+     * zone must have no master.
      */
     void seeUndeclaredClientIn(String zone) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers());

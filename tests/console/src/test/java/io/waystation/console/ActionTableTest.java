@@ -83,7 +83,10 @@ final class ActionTableTest {
         carriedOut.forEach(offer -> assertTrue(views.containsKey(offer.view()), offer::toString));
     }
 
-    /** With {@code -Dtable.write=true}, this test rewrites the table instead of comparing it. */
+    /**
+     * Checks the table of tested actions in {@code actions.md}. With {@code -Dtable.write=true},
+     * this test rewrites the table instead.
+     */
     @Test
     void theDocumentEndsWithTheTable() throws Exception {
         String document = Files.readString(DOCUMENT);

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 /** Checks the audit records that nodes write to their logs for each requested change. */
 final class AuditRecords {
 
-    /** The timeout for an audit record, which is written after its action has taken effect. */
+    /**
+     * How long to wait for an audit record to appear in a log. A node writes the record only after
+     * the action has taken effect.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The name prefix of read-only actions, which are not audited. */

@@ -7,19 +7,19 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Declares the actions that a test performs in a console view and verifies independently of the
- * view. {@link ActionTableTest} generates {@code actions.md} from these annotations, and {@link
- * AuditRecords} checks them against the nodes' logs.
+ * Declares the actions that a test performs in a console view. The test must verify their effect
+ * without relying on that view. {@link ActionTableTest} generates {@code actions.md} from these
+ * annotations, and {@link AuditRecords} checks them against the nodes' logs.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Repeatable(CarriesOut.All.class)
 public @interface CarriesOut {
 
-    /** Returns the English title of the view. */
+    /** Returns the English title of the console view in which the test performs the actions. */
     String view();
 
-    /** Returns the names of the actions. */
+    /** Returns the names of the console actions that the test performs. */
     String[] value();
 
     /** The container annotation for a test that uses several views. */

@@ -222,7 +222,7 @@ final class ClusterConfigurationTest {
                                 == 6);
     }
 
-    /** Returns the group, term and cause of each election. */
+    /** Returns the broker group, term and cause of each master election so far. */
     private List<String> elections() {
         List<String> all = new ArrayList<>();
         for (String group : BOTH) {

@@ -139,7 +139,10 @@ final class ClusterConsoleTest {
         return master[0];
     }
 
-    /** Sends until stopped, and continues after a failed send as an application would. */
+    /**
+     * Sends messages until {@code stopped} is set, and collects their ids. It continues after a
+     * failed send, as an application would.
+     */
     private void send(ConcurrentLinkedQueue<String> sent, AtomicBoolean stopped) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(cluster.nodes().nameServers());
                 Producer producer = client.producer("console-test")) {

@@ -43,8 +43,8 @@ final class ConsoleTest {
     private static final String JOINING = "n2";
 
     /**
-     * Enables the optimizing compiler. These tests sign in often, and password hashing takes ten
-     * times as long without it.
+     * The JVM flag that enables the optimizing JIT compiler. These tests sign in often, and
+     * password hashing takes ten times as long without it.
      */
     private static final String BOTH_COMPILERS = "-XX:TieredStopAtLevel=4";
 

@@ -101,8 +101,9 @@ final class LargeCountsTest {
     }
 
     /**
-     * Fills the audit table to its retention limit. The hashes are invalid, but listing records
-     * does not verify them.
+     * Fills the node's audit table with the maximum number of records that it retains. The copied
+     * records have invalid hashes, which does not matter because listing records does not verify
+     * them.
      */
     private static void fillAudit(ConsoleNode node) {
         String file = node.home().resolve("data/management/management").toAbsolutePath().toString();

@@ -339,8 +339,8 @@ final class MessagingConsoleTest {
     }
 
     /**
-     * Evaluates a JavaScript expression on a chart element and returns the number, or 0 if there is
-     * none.
+     * Evaluates a JavaScript expression on a chart element and returns the numeric result, or 0 if
+     * the result is not a number.
      */
     private double chart(String measure, String expression) {
         String chart = "document.querySelector('#chart-" + measure + " waystation-chart').";

@@ -24,9 +24,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Nodes with default ports, each in its own network namespace with a host name. Only their consoles
- * are exposed to the browser. The JVM must run in a separate network namespace and have {@code
- * jdk.net.hosts.file} set.
+ * Runs test nodes on their default ports, each in its own network namespace and with its own host
+ * name. Only their consoles are exposed to the browser. The test JVM must run in a separate network
+ * namespace and have {@code jdk.net.hosts.file} set.
  */
 final class NamedHosts implements AutoCloseable {
     static final String HOSTS_FILE = "jdk.net.hosts.file";
@@ -83,7 +83,8 @@ final class NamedHosts implements AutoCloseable {
                             .redirectErrorStream(true)
                             .redirectOutput(output(node).toFile());
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-            // The nodes are short-lived, so the optimizing compiler would only cost CPU time.
+            // Disable the optimizing JIT compiler. The nodes are short-lived, so it would only cost
+            // CPU time.
             builder.environment()
                     .put(
                             "JAVA_TOOL_OPTIONS",

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Repairs a cluster in two zones, and restarts it node by node, in the browser. */
+/** Tests the repair of a cluster with two zones, and its rolling restart, in the browser. */
 @Tag("full")
 @Tag("console")
 final class ResilienceConsoleTest {

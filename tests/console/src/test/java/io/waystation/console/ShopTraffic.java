@@ -48,7 +48,10 @@ final class ShopTraffic implements AutoCloseable {
         Future<?> unused = timer.scheduleAtFixedRate(this::round, 0, 1, TimeUnit.SECONDS);
     }
 
-    /** Creates a topic with exactly this many numbered orders; the last one is the newest. */
+    /**
+     * Creates a topic and sends exactly {@code count} numbered order messages to it. The last
+     * message has a later timestamp than all others.
+     */
     void fill(String topic, int count) {
         client.admin().putTopic(new TopicConfig(topic, 2, 2, 6, false));
         Awaitility.await()

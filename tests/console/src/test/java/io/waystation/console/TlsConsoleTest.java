@@ -8,7 +8,7 @@ import io.waystation.system.server.CommandLine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Enables TLS and rotates the CA in a browser. */
+/** Tests enabling TLS and rotating the cluster CA in the browser. */
 @Tag("full")
 @Tag("console")
 final class TlsConsoleTest {

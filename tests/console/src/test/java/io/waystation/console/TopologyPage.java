@@ -1,6 +1,6 @@
 package io.waystation.console;
 
-/** Operates the Topology view. */
+/** A page object through which tests operate the console's Topology view. */
 record TopologyPage(Browser browser) {
     void createGroup(String name, String strategy) {
         browser.go("/topology");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.TestInfo;
 
 import java.util.List;
 
-/** Finalizes an upgrade in the browser. */
+/** Tests finalizing an upgrade in the browser. */
 @Tag("full")
 @Tag("console")
 final class UpgradeConsoleTest {
@@ -20,8 +20,8 @@ final class UpgradeConsoleTest {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en-US")) {
-            // Deleting this file simulates a home directory of the first release, which has data
-            // but no cluster.properties.
+            // Delete cluster.properties to simulate a home directory from Waystation's first
+            // release, which has data but not this file.
             node.restart(
                     () ->
                             assertTrue(

@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Broker groups of one product, with a RocketMQ client for administration and sending. Thread-safe.
+ * A test cluster of either RocketMQ or Waystation broker groups, with a RocketMQ client for
+ * administration and sending. Thread-safe.
  */
 @SuppressWarnings("deprecation") // Only a deprecated method exposes the client instance.
 final class Deployment implements AutoCloseable {

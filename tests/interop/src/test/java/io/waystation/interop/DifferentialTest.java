@@ -23,8 +23,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs seeded scenarios on RocketMQ 5.5.0 and on Waystation, compares their transcripts, and writes
- * them to {@code target/differential}. {@code -Dseeds=n} sets the number of seeds, and {@code
+ * Runs randomly generated scenarios on RocketMQ 5.5.0 and on Waystation, and compares their
+ * transcripts (the recorded deliveries and admin API results). The transcripts are written to
+ * {@code target/differential}. {@code -Dseeds=n} sets the number of random seeds, and {@code
  * -DfirstSeed=n} sets the first seed.
  */
 @Tag("full")

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Compares transcripts, tolerating the RocketMQ bugs that {@code docs/compatibility.md} lists. */
+/**
+ * Compares the results of a test scenario on RocketMQ and on Waystation, tolerating the RocketMQ
+ * bugs that {@code docs/compatibility.md} lists.
+ */
 final class KnownDifferences {
     private static final Pattern DELIVERY = Pattern.compile("(.*) retries=(\\d+).*");
 

@@ -38,7 +38,10 @@ final class PopReceiver implements Receiver {
         this.inbox = inbox;
     }
 
-    /** Leaves the next delivery unacknowledged, so that its invisible time expires. */
+    /**
+     * Leaves the next received message unacknowledged, so that it is redelivered when its invisible
+     * time (visibility timeout) expires.
+     */
     void abandonNext() {
         abandonsNext = true;
     }

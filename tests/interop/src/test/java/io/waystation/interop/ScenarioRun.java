@@ -47,8 +47,8 @@ final class ScenarioRun {
     private int expected;
 
     /**
-     * The consumer offsets from the last poll. They are not queried again, because a late commit
-     * can briefly move an offset back.
+     * The consumer offsets that the last progress poll returned. They are cached instead of queried
+     * again, because a delayed offset commit can briefly move an offset back.
      */
     private Map<MessageQueue, OffsetWrapper> lastProgress = Map.of();
 

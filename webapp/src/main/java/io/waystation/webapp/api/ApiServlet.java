@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Connects {@link HttpApi} to the web server. Thread-safe. */
+/** The servlet that passes HTTP requests to {@link HttpApi}. Thread-safe. */
 public final class ApiServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
     private static final String BEARER = "Bearer ";

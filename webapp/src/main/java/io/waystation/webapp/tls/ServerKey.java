@@ -24,7 +24,10 @@ import javax.net.ssl.SSLContext;
 public record ServerKey(Supplier<TlsIdentity> current) {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKey.class);
 
-    /** Uses the operator's key store for the console. Throws if it is unreadable. */
+    /**
+     * Returns a key supplier that reads the key store which the operator has configured for the
+     * console. Throws if the key store is unreadable.
+     */
     public static ServerKey configured(NodeTls tls, Path file, Path passwordFile) {
         Supplier<TlsFiles.Content> files =
                 tls.watch("console.tls.keystore", new TlsFiles(file, null, passwordFile));
@@ -40,7 +43,8 @@ public record ServerKey(Supplier<TlsIdentity> current) {
     }
 
     /**
-     * Uses the node's TLS certificate while it has one, and the self-signed certificate otherwise.
+     * Returns a key supplier that uses the node's TLS certificate while it has one, and the
+     * self-signed certificate otherwise.
      */
     public static ServerKey ofNode(NodeTls tls, TlsFiles selfSigned) {
         Supplier<TlsFiles.Content> fallback = tls.watch("console-self-signed", selfSigned);
@@ -52,7 +56,7 @@ public record ServerKey(Supplier<TlsIdentity> current) {
         return TlsContexts.create(() -> Optional.of(current.get()), List::of);
     }
 
-    /** Returns the certificate's SHA-256, as browsers show it. */
+    /** Returns the certificate's SHA-256 fingerprint, in the format that browsers show. */
     public String fingerprint() {
         return CertificateInfo.of("", current.get().chain()).fingerprint();
     }

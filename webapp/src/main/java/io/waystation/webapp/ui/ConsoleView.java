@@ -57,7 +57,10 @@ public abstract class ConsoleView extends VerticalLayout
         }
     }
 
-    /** Appends the name of the displayed object to the title. */
+    /**
+     * Appends the name of the object that the page shows, such as a topic or node, to the page
+     * title.
+     */
     final void setSubject(String name) {
         title.setText(getTranslation(titleKey) + " / " + name);
     }

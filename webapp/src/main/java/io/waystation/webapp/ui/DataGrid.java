@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * An in-memory grid that sorts by its value columns and filters by their text. Pages and forms add
- * one {@link RowFilter} for all their grids. Headers are given as text keys.
+ * An in-memory grid whose rows can be sorted by column value and filtered by cell text. Each page
+ * or form adds one {@link RowFilter} for all of its grids. Column headers are given as translation
+ * keys.
  *
  * @param <T> the row type
  */

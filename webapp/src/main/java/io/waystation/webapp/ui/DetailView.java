@@ -5,7 +5,8 @@ import com.vaadin.flow.router.BeforeEnterEvent;
 import io.waystation.management.ManagementException;
 
 /**
- * A live page about one object, named by the {@code name} query parameter (see {@link Links}).
+ * An automatically refreshing page about one object, such as a topic or node. The {@code name}
+ * query parameter identifies the object (see {@link Links}).
  *
  * @param <T> the data that the page shows
  */
@@ -18,7 +19,7 @@ public abstract class DetailView<T> extends LiveView<T> {
         super(titleKey);
     }
 
-    /** Returns the object's name. Thread-safe. */
+    /** Returns the name of the object that this page shows. Thread-safe. */
     protected final String name() {
         return name;
     }

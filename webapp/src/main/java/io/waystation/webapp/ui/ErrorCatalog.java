@@ -30,7 +30,8 @@ final class ErrorCatalog {
     record Match(String chinese, List<String> fields) {}
 
     /**
-     * A message template: {@code literals} are the texts before, between and after its wildcards.
+     * A catalog entry: an English error message template with its Chinese translation. {@code
+     * literals} holds the fixed text before, between and after the template's wildcards.
      */
     record Entry(
             List<String> literals, List<Boolean> isNested, String chinese, List<String> fields) {

@@ -19,7 +19,8 @@ public final class ErrorMessages {
     private ErrorMessages() {}
 
     /**
-     * Returns the translated message, or the translated category followed by the English detail.
+     * Returns an error's message in the user's language. If the message has no translation, returns
+     * the translated error category followed by the English message.
      */
     public static String text(Component view, ManagementException problem) {
         String text = translate(problem.getMessage());
@@ -39,8 +40,8 @@ public final class ErrorMessages {
     }
 
     /**
-     * Shows the error at the field that caused it and returns that field, if it is in {@code
-     * scope}.
+     * Shows an error next to the input field in {@code scope} that caused it, and returns that
+     * field. Returns empty if there is no such field.
      */
     public static Optional<HasValidation> showAtField(
             Component scope, ManagementException problem) {

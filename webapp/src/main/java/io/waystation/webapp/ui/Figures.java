@@ -3,7 +3,7 @@ package io.waystation.webapp.ui;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
-/** A row of key figures, each with a label. */
+/** A row of summary statistics, each shown as a value with a label. */
 public final class Figures extends Div {
     private static final long serialVersionUID = 1;
 
@@ -12,8 +12,8 @@ public final class Figures extends Div {
     }
 
     /**
-     * Appends a labelled figure. Returns the element that displays its value, which gets the given
-     * id.
+     * Appends a labelled statistic. Returns the element that displays its value, which gets the
+     * given id.
      */
     public Span figure(String id, String labelKey) {
         Span label = new Span(getTranslation(labelKey));

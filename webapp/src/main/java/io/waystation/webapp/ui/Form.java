@@ -65,7 +65,9 @@ public final class Form {
         return check(field, () -> !field.isEmpty(), "field.required");
     }
 
-    /** Requires a value between the inclusive limits. */
+    /**
+     * Adds a validation that the field's value is between {@code min} and {@code max}, inclusive.
+     */
     public Form requireRange(IntegerField field, int min, int max) {
         return check(
                 field,

@@ -14,8 +14,8 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Formats values for display. Times use the browser's time zone, so callers must hold the session
- * lock. A negative quantity means unknown.
+ * Formats values for display. Times use the browser's time zone, so callers must hold the Vaadin
+ * session lock. A negative quantity means that the value is unknown.
  */
 public final class Formats {
     /** The placeholder for a missing value. */
@@ -78,7 +78,9 @@ public final class Formats {
         return decimal(bytes / Math.pow(1024, unit)) + " " + BYTE_UNITS.get(unit);
     }
 
-    /** Formats milliseconds with the two largest units. */
+    /**
+     * Formats a duration in milliseconds using its two largest units, such as hours and minutes.
+     */
     public static String duration(long ms) {
         UI ui = UI.getCurrent();
         Duration time = Duration.ofMillis(ms);

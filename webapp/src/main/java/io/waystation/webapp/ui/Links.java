@@ -7,7 +7,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Relative URLs of pages that link to each other. Names travel as query parameters, because topic
+ * Builds the relative URLs of console pages. Names are passed as query parameters, because topic
  * and group names may contain {@code %}, which servers and proxies reject in a path.
  */
 public final class Links {
@@ -41,7 +41,7 @@ public final class Links {
         return "messages?topic=" + encode(topic);
     }
 
-    /** Navigates the current page to one of these URLs. */
+    /** Navigates the browser to a relative URL that this class has built. */
     public static void open(String url) {
         Location location = new Location(url);
         UI.getCurrent().navigate(location.getPath(), location.getQueryParameters());

@@ -30,12 +30,12 @@ public @interface MenuEntry {
 
     VaadinIcon icon();
 
-    /** Returns the text key of the label. */
+    /** Returns the translation key of the menu entry's label. */
     String title();
 
     /**
-     * Returns the lowest role that sees the entry. The management service enforces permissions
-     * separately.
+     * Returns the least privileged user role to which the menu entry is shown. The management
+     * service enforces permissions separately.
      */
     Role role() default Role.VIEWER;
 }

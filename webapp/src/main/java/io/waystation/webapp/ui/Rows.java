@@ -41,12 +41,12 @@ public final class Rows<T> extends ListDataProvider<T> {
         refreshAll();
     }
 
-    /** Returns the current version of the row that is selected in a grid. */
+    /** Returns the latest data of the row that is selected in a grid. */
     public Optional<T> selectedIn(Grid<T> grid) {
         return grid.asSingleSelect().getOptionalValue().flatMap(row -> find(name.apply(row)));
     }
 
-    /** Returns the current version of the row with the given name. */
+    /** Returns the latest data of the row with the given name. */
     public Optional<T> find(String rowName) {
         return getItems().stream().filter(row -> name.apply(row).equals(rowName)).findFirst();
     }

@@ -14,7 +14,8 @@ import java.util.Objects;
 import java.util.Properties;
 
 /**
- * The console's texts: one bundle per feature and language, with globally unique keys. Thread-safe.
+ * Provides the console's translated texts. There is one resource bundle per feature and language,
+ * and keys are unique across all bundles. Thread-safe.
  */
 public final class Texts implements I18NProvider {
     private static final long serialVersionUID = 1;

@@ -70,7 +70,10 @@ final class ErrorCatalogTest {
                 "These messages were reworded; update errors.txt");
     }
 
-    /** Returns the main sources with adjacent string literals joined. */
+    /**
+     * Returns the concatenated production source code of all modules in a directory, with adjacent
+     * string literals joined.
+     */
     private static String sources(String directory) throws IOException {
         StringBuilder text = new StringBuilder();
         try (Stream<Path> modules = Files.list(Path.of(directory))) {

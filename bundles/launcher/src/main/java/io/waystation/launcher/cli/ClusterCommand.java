@@ -100,8 +100,8 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
 
     /**
-     * Prints a warning if the local node is degraded, because that may explain a failure whose
-     * cause a client cannot see.
+     * Prints a warning if the local node is degraded. The node's problem may be the cause of the
+     * failure, and the client's error would not show it.
      */
     private void warnOfNodeProblem(WaystationException failure) {
         try {
@@ -176,8 +176,9 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns {@code nameserver.list} if it is set, otherwise the local node's name server: its
-     * actual endpoint if the node is running, or else the configured one.
+     * Returns the default name server addresses: {@code nameserver.list} if it is set, otherwise
+     * the address of the local node's name server. That is the bound address if the node is
+     * running, and the configured address if it is not.
      */
     private String localNameServers() throws IOException {
         Home home = home();

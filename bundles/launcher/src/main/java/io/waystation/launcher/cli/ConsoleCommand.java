@@ -55,7 +55,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Signs in and returns a new client. */
+    /** Signs in to the node's HTTP API and returns a new client. */
     public final ApiClient connect() throws IOException {
         if (timeoutSeconds < 1) {
             throw new ParameterException(spec().commandLine(), "--timeout must be positive");

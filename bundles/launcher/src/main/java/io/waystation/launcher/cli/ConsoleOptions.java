@@ -45,14 +45,16 @@ public final class ConsoleOptions {
     private @Nullable CommandSpec spec;
 
     /**
-     * Returns whether the command signs in to the local node with the key in its data directory,
-     * instead of with a user account. That key grants the operator role.
+     * Returns whether the command signs in to the local node with the API key from the node's data
+     * directory, instead of with a user account. That key grants the operator role.
      */
     public boolean isLocal() {
         return console == null && user == null;
     }
 
-    /** Signs in; the timeout applies to each request. */
+    /**
+     * Signs in to the node's HTTP API and returns a client. The timeout applies to each request.
+     */
     public ApiClient connect(Duration timeout) throws IOException {
         if (isLocal()) {
             return LocalApi.connect(GlobalOptions.of(spec).home(), timeout);

@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Constraints between the settings of disaster recovery. */
+/** Validates that the disaster-recovery settings are consistent with each other. */
 final class DrRules {
     private static final String SITE = "dr.site";
     private static final String NODES = "dr.nodes";

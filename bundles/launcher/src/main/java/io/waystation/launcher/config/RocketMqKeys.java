@@ -25,8 +25,8 @@ public final class RocketMqKeys {
                     "transactionCheckMax", "broker.transaction.checksMax");
 
     /**
-     * Advice for keys that are not copied, because copying could detach a node from its data or
-     * cluster, or weaken its durability.
+     * Advice for the operator, by RocketMQ key, for the keys whose values are not imported. Copying
+     * those values could detach a node from its data or cluster, or weaken its durability.
      */
     private static final Map<String, String> ADVICE =
             Map.ofEntries(
@@ -71,12 +71,18 @@ public final class RocketMqKeys {
 
     private RocketMqKeys() {}
 
-    /** Returns the setting to which a key's value can be copied. */
+    /**
+     * Returns the Waystation setting to which the value of a RocketMQ key can be copied unchanged,
+     * if there is one.
+     */
     public static Optional<Setting> equivalent(String key) {
         return Optional.ofNullable(EQUIVALENTS.get(key)).map(SettingsCatalog::get);
     }
 
-    /** Returns what to do instead of setting a key; empty if it has no counterpart. */
+    /**
+     * Returns advice on what to configure in Waystation instead of a RocketMQ key, or empty if the
+     * key has no counterpart.
+     */
     public static Optional<String> advice(String key) {
         return equivalent(key)
                 .map(setting -> "set " + setting.key())

@@ -20,12 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The validated settings of one run. {@code -D} options override the file, which overrides the
- * defaults. Immutable.
+ * The validated settings of one run of a node. {@code -D} options override the settings file, which
+ * overrides the defaults. Immutable.
  *
- * @param values the value of every setting in the catalog
- * @param sources the location at which each key was set; keys at their default are absent
- * @param pluginValues the {@code plugin.NAME.*} entries, not validated
+ * @param values the value of every setting in the catalog, by key
+ * @param sources where each key was set (file and line, or {@code -D}); keys that were not set are
+ *     absent
+ * @param pluginValues the {@code plugin.NAME.*} entries, which are not validated
  */
 public record Settings(
         Map<String, Object> values, Map<String, String> sources, Map<String, String> pluginValues) {

@@ -84,7 +84,10 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         return texts(file);
     }
 
-    /** Keeps the settings of the last successful start for {@link #rollBack}. */
+    /**
+     * Saves a copy of the settings with which the node last started successfully, so that {@link
+     * #rollBack} can restore them.
+     */
     private void keepFallback() throws IOException {
         DurableFiles.delete(sibling(home, REFUSED));
         if (!Files.exists(sibling(home, BEFORE))) {
@@ -93,8 +96,8 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
     }
 
     /**
-     * Writes a copy next to the settings file, with the given suffix. The copy gets the same
-     * permissions, because it contains the same secrets.
+     * Writes a copy of the settings next to the settings file, under the same name plus the given
+     * suffix. The copy gets the same permissions, because it contains the same secrets.
      */
     private static void writeSibling(Home home, String suffix, byte[] content) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(home.settings());
@@ -122,8 +125,8 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
     }
 
     /**
-     * Returns the lines with the changes applied. A newly set key is inserted after the comment
-     * that shows its default.
+     * Returns the lines of a settings file with the changes applied. A newly set key is inserted
+     * after the comment that shows its default.
      */
     public static List<String> withChanges(List<String> lines, Map<String, String> changes) {
         Map<String, String> remaining = new TreeMap<>(changes);
@@ -158,7 +161,10 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
         return texts;
     }
 
-    /** Deletes the fallback settings once the node has started successfully. */
+    /**
+     * Deletes the saved copy of the previous settings. Called once the node has started
+     * successfully with the new ones.
+     */
     public static void confirm(Home home) throws IOException {
         DurableFiles.delete(sibling(home, BEFORE));
     }

@@ -98,7 +98,10 @@ public final class SettingsFile {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the key that a raw line sets; empty if it sets none. */
+    /**
+     * Returns the key that a line from {@link #rawLines} sets, or an empty string if the line sets
+     * none.
+     */
     public static String keyOf(String rawLine) {
         Matcher entry = ENTRY.matcher(decode(rawLine));
         return entry.matches() ? entry.group(1) : "";

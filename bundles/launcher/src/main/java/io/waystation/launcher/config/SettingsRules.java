@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Constraints between settings. */
+/** Validates the constraints that involve more than one setting. */
 final class SettingsRules {
 
     private static final String KEYSTORE = "console.tls.keystore";
@@ -57,8 +57,9 @@ final class SettingsRules {
     }
 
     /**
-     * Checks that the journal can hold two of the largest records, because a large record gets its
-     * own journal file while the previous file is still in use.
+     * Checks that the store's journal is large enough for the configured maximum message size. It
+     * must hold two records of the largest size, because a large record is written to its own
+     * journal file while the previous file is still in use.
      */
     private static void checkMessageSize(Settings settings, List<String> problems) {
         String key = "broker.message.bytesMax";

@@ -21,7 +21,10 @@ public final class SettingsTemplate {
 
     private SettingsTemplate() {}
 
-    /** Returns the file with every setting described and commented out. */
+    /**
+     * Returns the text of the default settings file, in which every setting is described and
+     * commented out.
+     */
     public static String text() {
         StringBuilder text = new StringBuilder(HEADER);
         for (SettingsCatalog.Section section : SettingsCatalog.SECTIONS) {

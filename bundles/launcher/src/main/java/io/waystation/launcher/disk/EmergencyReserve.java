@@ -49,7 +49,10 @@ public final class EmergencyReserve {
                         + (directory.getUsableSpace() < PLENTY_BYTES ? 0 : CREATION_DELAY_NS);
     }
 
-    /** Checks the disk now, and then each second on a daemon thread until the process ends. */
+    /**
+     * Checks the free disk space and creates or deletes the placeholder file as needed. The check
+     * runs now, and then every second on a daemon thread until the process exits.
+     */
     public static void maintain(Path data) {
         EmergencyReserve reserve = new EmergencyReserve(data);
         reserve.poll();

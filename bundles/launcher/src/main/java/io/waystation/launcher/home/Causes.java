@@ -27,8 +27,8 @@ public final class Causes {
 
     private static String part(Throwable cause) {
         String message = cause.getMessage();
-        // Launcher and OSGi messages are self-explanatory. Other exceptions also need their type
-        // name.
+        // Messages of launcher and OSGi exceptions are self-explanatory. Those of other exceptions
+        // are printed with the exception's type name.
         boolean plain =
                 cause instanceof StartException
                         || cause.getClass().getName().startsWith("org.osgi.");

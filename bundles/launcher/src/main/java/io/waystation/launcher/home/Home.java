@@ -65,8 +65,8 @@ public record Home(Path root) {
     }
 
     /**
-     * Returns the file with the client credentials that commands run by the node's OS user can use.
-     * It does not exist until there are client users.
+     * Returns the file with the messaging credentials for CLI commands that the node's OS user
+     * runs. The file does not exist until a client user has been created.
      */
     public Path clientKeys() {
         return data().resolve("client-keys");
@@ -113,8 +113,8 @@ public record Home(Path root) {
     }
 
     /**
-     * Returns this home, or fails if the caller lacks the permission to check whether its node is
-     * running.
+     * Checks that the current OS user can access this home directory, which is needed to find out
+     * whether its node is running. Returns this object, or throws if access is denied.
      */
     public Home requireAccess() {
         for (Path directory : List.of(root, data())) {

@@ -53,7 +53,10 @@ public final class Logging {
         new StatusPrinter2().printInCaseOfErrorsOrWarnings(context);
     }
 
-    /** Disables logging for client commands, whose errors are also thrown as exceptions. */
+    /**
+     * Disables logging. Client commands call this, because their errors are already reported as
+     * exceptions.
+     */
     public static void mute() {
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLogger(Logger.ROOT_LOGGER_NAME)
@@ -61,7 +64,8 @@ public final class Logging {
     }
 
     /**
-     * Silences the libraries that report an interrupted start as an error. Atmosphere, for example,
+     * Turns off the logging of libraries that start in the background, because they log errors if
+     * the node shuts down while they are still starting. The Atmosphere web library, for example,
      * cannot register its shutdown hook once the JVM is exiting.
      */
     public static void beginShutdown() {

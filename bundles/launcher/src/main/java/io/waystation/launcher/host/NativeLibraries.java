@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses where LMDB, its binding and Netty unpack their native libraries, which cannot be loaded
- * from a file system that is mounted {@code noexec}. Thread-safe.
+ * Chooses the directory into which LMDB, its Java binding and Netty unpack their native libraries.
+ * The libraries cannot be loaded from a file system that is mounted {@code noexec}. Thread-safe.
  */
 public final class NativeLibraries {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
@@ -73,8 +73,8 @@ public final class NativeLibraries {
     }
 
     /**
-     * Deletes the chosen directory. This is needed because a node halts its JVM, which skips the
-     * libraries' own cleanup.
+     * Deletes the directory with the unpacked native libraries. This is needed because a node exits
+     * by halting the JVM, which skips the libraries' own cleanup.
      */
     public static synchronized void cleanUp() {
         Path directory = chosen;

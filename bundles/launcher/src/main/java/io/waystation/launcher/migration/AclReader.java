@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads {@code plain_acl.yml}. An imported user never gets more permissions than it had. */
+/**
+ * Reads the users from RocketMQ's {@code plain_acl.yml}. An imported user never gets more
+ * permissions than it had in RocketMQ.
+ */
 record AclReader(ImportPlan plan) {
 
     private static final String ACCOUNTS = "accounts";

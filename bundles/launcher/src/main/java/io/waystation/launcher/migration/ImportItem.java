@@ -22,9 +22,9 @@ sealed interface ImportItem {
     }
 
     /**
-     * A node setting.
+     * A node setting to import.
      *
-     * @param name RocketMQ's key
+     * @param name the setting's key in RocketMQ
      */
     record NodeSetting(String name, String key, String value) implements ImportItem {
         @Override
@@ -90,9 +90,9 @@ sealed interface ImportItem {
     }
 
     /**
-     * A client user.
+     * A client user to import.
      *
-     * @param name the access key
+     * @param name the user's access key
      */
     record User(
             String name,

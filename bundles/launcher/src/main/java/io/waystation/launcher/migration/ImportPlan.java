@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The items found in RocketMQ's files. Not thread-safe. */
+/**
+ * The settings, topics, consumer groups and users that were found in RocketMQ's files and are to be
+ * imported. Not thread-safe.
+ */
 final class ImportPlan {
 
     private record Key(Kind kind, String name) {}

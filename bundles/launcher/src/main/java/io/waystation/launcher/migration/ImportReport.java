@@ -7,7 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
 
-/** The outcome of each item of an import. It never contains a secret. Not thread-safe. */
+/**
+ * The outcome for each setting, topic, consumer group and user of an import. The report never
+ * contains a secret. Not thread-safe.
+ */
 final class ImportReport {
 
     enum Kind {

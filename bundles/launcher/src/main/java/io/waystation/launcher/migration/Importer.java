@@ -24,7 +24,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Applies a plan. It overwrites nothing, so an interrupted import can be repeated. */
+/**
+ * Imports the settings, topics, consumer groups and users of an {@link ImportPlan}. Existing
+ * definitions are never changed, so an interrupted import can be repeated.
+ */
 record Importer(ImportPlan plan) {
 
     private static final String USERS = "/client-users";
@@ -101,8 +104,8 @@ record Importer(ImportPlan plan) {
     }
 
     /**
-     * Writes an item unless a different definition exists. An identical item is written again,
-     * because an earlier attempt may have missed a broker group.
+     * Creates an imported item, unless it already exists with a different definition. An identical
+     * item is written again, because an earlier import may not have reached every broker group.
      */
     private void create(ImportItem item, @Nullable ImportItem existing, Runnable write) {
         if (existing != null && !existing.matches(item)) {

@@ -33,7 +33,10 @@ record MetadataReader(ImportPlan plan) {
     private static final Pattern INTERNAL_TOPIC =
             Pattern.compile("RMQ_SYS_.*|SELF_TEST_TOPIC|BenchmarkTest");
 
-    /** Topic attributes that hold for every Waystation topic and therefore need no import. */
+    /**
+     * RocketMQ topic attributes with the values that every Waystation topic implicitly has. They do
+     * not need to be imported.
+     */
     private static final Map<String, String> IMPLIED_ATTRIBUTES =
             Map.of("cleanup.policy", "DELETE", "queue.type", "SimpleCQ");
 
@@ -149,8 +152,8 @@ record MetadataReader(ImportPlan plan) {
     }
 
     /**
-     * Returns whether the inherit bit is set, which RocketMQ does for the topics named after its
-     * cluster and broker.
+     * Returns whether a topic's permissions include the inherit bit. RocketMQ sets that bit on the
+     * internal topics that are named after its cluster and broker.
      */
     private static boolean isTemplate(int perm) {
         return (perm & QueueData.PERM_INHERIT) != 0;

@@ -32,7 +32,8 @@ final class RocketMqFiles {
     static ImportPlan read(List<Path> paths) {
         ImportPlan plan = new ImportPlan();
         List<String> problems = new ArrayList<>();
-        // Read the topics last, because broker.conf is needed to identify the internal ones.
+        // Read the topics file last, because the names in broker.conf are needed to recognize
+        // RocketMQ's internal topics.
         List<Path> files =
                 paths.stream()
                         .flatMap(path -> find(path).stream())

@@ -8,7 +8,8 @@ import java.lang.invoke.MethodHandle;
 final class CLibrary {
     private CLibrary() {}
 
-    @SuppressWarnings("restricted") // The start script enables native access.
+    @SuppressWarnings("restricted") // This restricted call is allowed, because the start script
+    // enables native access for the JVM.
     static MethodHandle function(String name, FunctionDescriptor types, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), types, options);

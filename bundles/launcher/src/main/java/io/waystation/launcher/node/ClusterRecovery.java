@@ -33,7 +33,8 @@ public record ClusterRecovery(Home home, Settings settings) {
     /**
      * Computes the recovery plan, executes it unless this is a dry run, and returns it.
      *
-     * @param lost the nodes whose replicas are lost; null for all other voters
+     * @param lost the nodes whose replicas are permanently lost, or null to treat all other
+     *     controller voters as lost
      */
     public QuorumRecovery.Plan run(@Nullable Set<NodeId> lost, boolean isDryRun)
             throws IOException {
@@ -78,8 +79,8 @@ public record ClusterRecovery(Home home, Settings settings) {
     }
 
     /**
-     * Returns the controller and H2 jars, unless the controller is already on the class path. It
-     * normally is not, because it is a bundle.
+     * Returns the URLs of the controller and H2 jars to load, unless the controller is already on
+     * the class path. It normally is not, because it is an OSGi bundle.
      */
     private URL[] bundles() throws IOException {
         List<URL> urls = new ArrayList<>();

@@ -13,8 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Replaces all groups and the controller state of a stopped cluster node. Once every node is
- * restored from the same backups, they start as a new cluster with identical replicas.
+ * Restores a stopped cluster node from backups, replacing all of its broker groups and its
+ * controller state. Once every node is restored from the same backups, the nodes start as a new
+ * cluster with identical replicas.
  */
 record ClusterRestore(Home home) {
     /** The entries of the data directory that refer to the old cluster's logs, terms and id. */
@@ -27,10 +28,11 @@ record ClusterRestore(Home home) {
     }
 
     /**
-     * Restores the stores to a staging directory, then deletes the old data and moves the restored
-     * stores into place.
+     * Restores the message stores to a staging directory, then deletes the old data and moves the
+     * restored stores into place.
      *
-     * @param beforeStart the final step; the node cannot start until it has succeeded
+     * @param beforeStart an action to run as the last step of the restore; the node cannot start
+     *     until it has succeeded
      */
     void run(List<RestorePoint> points, long offsetGap, Restore.FileWork beforeStart)
             throws IOException {

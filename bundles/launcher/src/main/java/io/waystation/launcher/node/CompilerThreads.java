@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lowers the priority of the JIT compiler threads on Linux by raising their nice value. They are
- * busy for about 20 seconds after a start. On a small machine, they would otherwise delay the votes
- * and responses of every node that runs there.
+ * Lowers the priority of the JIT compiler threads on Linux by raising their nice value. These
+ * threads are busy for about 20 seconds after a node starts. On a small machine, they would
+ * otherwise delay the election votes and responses of every node on that machine.
  */
 final class CompilerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);

@@ -20,8 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Passes the problems of a running node to {@code status}. A bundle reports one by registering a
- * service with the property {@code waystation.problem}.
+ * The file from which {@code waystation status} reads the problems of a running node. A bundle
+ * reports a problem by registering a service with the property {@code waystation.problem}.
  *
  * <p>The file stays open and is overwritten in place, because a node with a problem may have
  * neither file descriptors nor disk space left. Thread-safe.

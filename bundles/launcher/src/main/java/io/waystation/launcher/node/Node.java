@@ -54,8 +54,8 @@ public final class Node {
             Duration.ofSeconds(Integer.getInteger("waystation.stop.limit", 20));
 
     /**
-     * The total time allowed for the components' constructors, which only open ports and do not run
-     * recovery.
+     * The total time allowed for the constructors of the roles' OSGi components. They only open
+     * ports and do not run log recovery.
      */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
@@ -202,7 +202,7 @@ public final class Node {
 
     /**
      * Shuts the node down asynchronously, because another process is running under the same node
-     * id. The exit code prevents systemd from restarting it.
+     * id. The process exits with a code for which systemd does not restart it.
      */
     private void stopAsDuplicate(String reason) {
         if (!stopping) {
@@ -268,7 +268,8 @@ public final class Node {
         } catch (IllegalStateException shutdownInProgress) {
             return;
         }
-        // The process keeps its lock across the exec, so the node never appears to be stopped.
+        // The process keeps its lock on the data directory across the exec call, so the node never
+        // appears to be stopped.
         writeState(state.with(NodeState.Phase.STARTING, Map.of()));
         IOException failure = ProcessImage.exec(command, NodeLock.file(home));
         System.err.println("waystation: failed to restart: " + failure.getMessage());
@@ -276,8 +277,9 @@ public final class Node {
     }
 
     /**
-     * Blocks forever if a shutdown or restart is in progress. Another thread then ends the JVM, and
-     * errors seen by this thread are only side effects.
+     * Blocks forever if a shutdown or restart is in progress, because another thread is about to
+     * end the JVM. Any error that the calling thread has caught is then only a side effect of the
+     * shutdown.
      */
     private void waitIfStopping() {
         while (stopping) {

@@ -45,8 +45,8 @@ public record NodeReset(Home home) {
     public record Move(Path source, Path target) {}
 
     /**
-     * Returns the renames in order. The file with the cluster id moves last, so that a partly reset
-     * node cannot join another cluster.
+     * Returns the file moves that make up the reset, in execution order. The file with the cluster
+     * id moves last, so that a partly reset node cannot join another cluster.
      */
     public List<Move> plan() {
         Path archive = firstUnusedPath(home.data(), "reset-");

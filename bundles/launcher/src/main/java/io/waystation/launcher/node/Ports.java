@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that the roles' ports are free before the roles start. This gives a clear error message,
- * which a bind failure inside a component would not. Each role must still report a port that is
- * taken after the check.
+ * Checks that the roles' ports are free before the roles start. This gives a clearer error message
+ * than a bind failure inside an OSGi component. Each role must still report bind failures, because
+ * another process can take a port after the check.
  */
 final class Ports {
 

@@ -34,9 +34,9 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     private static final String MEMBERS = ".members";
 
     /**
-     * The default distance between the end of a backup and the first new offset, in a cluster. A
-     * site failover skips the same distance. It is assumed to exceed the number of messages written
-     * since the backup, so that no offset is reused.
+     * The default number of offsets that a restored cluster skips between the end of the backup and
+     * its first new message. A site failover skips the same number. It is assumed to exceed the
+     * number of messages written since the backup, so that no offset is reused.
      */
     private static final long CLUSTER_OFFSET_GAP = 1L << 44;
 
@@ -50,12 +50,12 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Returns a restore that also covers the groups that were created at run time, and are
-     * therefore not in {@code broker.groups}. Such a group keeps its members if all of them belong
-     * to the cluster. Otherwise it gets the members of the first configured group. All nodes
-     * compute the same result.
+     * Returns a copy of this restore that also covers the broker groups that were created at run
+     * time, and are therefore not in {@code broker.groups}. Such a group keeps its member nodes if
+     * all of them belong to the cluster. Otherwise it gets the members of the first configured
+     * group. All nodes compute the same result.
      *
-     * @param configuration the backup's configuration document; may be empty
+     * @param configuration the cluster configuration document from the backup; may be empty
      */
     public Restore including(List<Backup> backups, Map<String, String> configuration) {
         String[] listed = (String[]) settings.value("broker.groups");
@@ -101,14 +101,17 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         return Files.notExists(home.container()) && Files.notExists(home.groups());
     }
 
-    /** Returns the offset gap that applies unless the operator chooses one. */
+    /**
+     * Returns the number of offsets to skip after the restored messages, unless the operator
+     * specifies another number.
+     */
     public long defaultOffsetGap() {
         return isClustered() ? CLUSTER_OFFSET_GAP : 0;
     }
 
     /**
-     * Returns the backups of this node's groups, after checking that backups and settings name the
-     * same groups.
+     * Returns the backups of the broker groups that have a replica on this node. It first checks
+     * that the backups and the node's settings name the same groups.
      */
     public List<Backup> select(List<Backup> backups) {
         Map<String, Boolean> groups = configuredGroups();
@@ -142,7 +145,10 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
                 .toList();
     }
 
-    /** Maps the name of each group to restore to whether this node has a replica of it. */
+    /**
+     * Returns a map with an entry for each broker group to restore. The value is true if this node
+     * has a replica of the group.
+     */
     private Map<String, Boolean> configuredGroups() {
         Map<String, Boolean> groups = new TreeMap<>();
         for (String entry : (String[]) settings.value("broker.groups")) {
@@ -175,7 +181,7 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
         return backup.origin().group().value();
     }
 
-    /** Returns the directory of a restored store. */
+    /** Returns the directory into which a backup's message store is restored. */
     public Path target(Backup backup) {
         return home.groups().resolve(group(backup));
     }

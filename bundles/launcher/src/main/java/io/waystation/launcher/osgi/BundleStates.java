@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Describes a hanging start or shutdown: the bundles in transition, and the stack traces of the
- * threads that start or stop them.
+ * Describes a hanging node start or shutdown. It lists the OSGi bundles that are still starting or
+ * stopping, and the stack traces of the threads that start or stop them.
  */
 final class BundleStates {
 

@@ -60,7 +60,10 @@ public final class ClassLockCleaner implements SynchronousBundleListener {
         }
     }
 
-    /** Returns the live, concurrent table from class name to loading thread. */
+    /**
+     * Returns the class loader's internal lock table, which maps each class name to the thread that
+     * is loading the class. The result is the concurrent map itself, not a copy.
+     */
     static Map<?, ?> locks(ClassLoader loader) throws ReflectiveOperationException {
         Field field = BundleClassLoader.class.getDeclaredField("m_classLocks");
         field.setAccessible(true);

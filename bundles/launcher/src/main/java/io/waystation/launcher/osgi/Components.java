@@ -27,9 +27,10 @@ public final class Components {
     private final LongPredicate isBuiltIn;
 
     /**
-     * Creates a view of the installation's components.
+     * Creates an object that queries the OSGi components of the built-in bundles.
      *
-     * @param isBuiltIn tests whether a bundle id belongs to the installation
+     * @param isBuiltIn tests whether a bundle id belongs to a built-in bundle, as opposed to a
+     *     plugin
      */
     public Components(BundleContext context, LongPredicate isBuiltIn) {
         this.context = context;
@@ -37,7 +38,8 @@ public final class Components {
     }
 
     /**
-     * Throws a {@link StartException} that names the failed components, but not their dependents.
+     * Throws a {@link StartException} if any component has failed to start. The message names the
+     * failed components, but not those that only depend on them.
      */
     public void throwIfAnyFailed() {
         List<String> failures = new ArrayList<>();

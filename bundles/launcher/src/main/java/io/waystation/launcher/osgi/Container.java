@@ -157,10 +157,11 @@ public final class Container {
     }
 
     /**
-     * Raises the start level to that of the roles, and waits until it is reached.
+     * Raises the OSGi start level to {@link StartLevels#ROLES}, which starts the node's roles, and
+     * waits until that level is reached.
      *
-     * @throws StartException if a bundle of the installation fails to start or does not start
-     *     within {@code timeout}
+     * @throws StartException if a built-in bundle fails to start or does not start within {@code
+     *     timeout}
      */
     public void startRoles(Duration timeout) throws InterruptedException {
         CountDownLatch reached = new CountDownLatch(1);

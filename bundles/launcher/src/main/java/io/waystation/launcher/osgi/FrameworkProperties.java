@@ -33,7 +33,8 @@ final class FrameworkProperties {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put(Constants.FRAMEWORK_STORAGE, home.container().toString());
         properties.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, systemPackages(build));
-        // LMDB's binding and Hazelcast (jdk.net) use these packages without importing them.
+        // Delegate these packages to the boot class loader, because LMDB's Java binding and
+        // Hazelcast (jdk.net) use them without declaring an OSGi import.
         properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.misc,sun.nio.ch,jdk.net");
         properties.put(
                 Constants.FRAMEWORK_BEGINNING_STARTLEVEL, Integer.toString(StartLevels.CONTAINER));

@@ -33,8 +33,8 @@ final class Replacements {
     private static final Logger LOG = LoggerFactory.getLogger(Replacements.class);
 
     /**
-     * The bundles that can be replaced at run time. All others export interfaces that other bundles
-     * use, and require a restart.
+     * The bundles that can be replaced at run time. Replacing any other bundle requires a restart,
+     * because it exports interfaces that other bundles use.
      */
     private static final Set<String> REPLACEABLE =
             Set.of("waystation-nameserver", "waystation-store-lmdb");
@@ -45,7 +45,10 @@ final class Replacements {
     private final Framework framework;
     private final Map<Bundle, Source> sources = new HashMap<>();
 
-    /** The bundles whose content currently differs from the installed jar. */
+    /**
+     * The built-in bundles that currently run from a replacement jar instead of their installed
+     * jar.
+     */
     private final Set<Bundle> replaced = new HashSet<>();
 
     /**

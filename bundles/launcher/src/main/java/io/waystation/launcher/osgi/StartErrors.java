@@ -22,8 +22,8 @@ final class StartErrors implements FrameworkListener {
 
     @Override
     public void frameworkEvent(FrameworkEvent event) {
-        // Ignore service factory errors. They result from a failed component, which the Components
-        // class reports with the real cause.
+        // Ignore service factory errors, which are only a consequence of a failed component. The
+        // Components class reports that failure with its root cause.
         boolean isConsequence =
                 event.getThrowable() instanceof ServiceException e
                         && e.getType() == ServiceException.FACTORY_ERROR;

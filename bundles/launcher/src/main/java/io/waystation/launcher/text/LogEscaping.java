@@ -34,7 +34,8 @@ public final class LogEscaping {
 
     private static final class EscapedThrowable extends ThrowableProxyConverter {
         /**
-         * Indents the trace, so that no line of an exception's message can pass for a log entry.
+         * Indents the stack trace, so that no line of an exception's message can be mistaken for a
+         * separate log entry.
          */
         @Override
         protected String throwableProxyToString(IThrowableProxy throwable) {

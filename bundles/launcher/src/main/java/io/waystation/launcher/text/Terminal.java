@@ -14,7 +14,10 @@ public final class Terminal {
         return Boolean.getBoolean("waystation.terminal");
     }
 
-    /** Returns a value as text that takes one line on a terminal. */
+    /**
+     * Converts a value to text. If the output is a terminal, control characters are escaped so that
+     * the text takes one line.
+     */
     public static String oneLine(@Nullable Object value) {
         String text = String.valueOf(value);
         return isAttached() ? ControlCharacters.escape(text) : text;

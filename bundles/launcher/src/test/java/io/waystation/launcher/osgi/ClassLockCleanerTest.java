@@ -31,8 +31,8 @@ final class ClassLockCleanerTest {
             Class<?> loaded = staying.loadClass(Function.class.getName());
             @SuppressWarnings("unchecked")
             var locks = (Map<String, Thread>) ClassLockCleaner.locks(loaded.getClassLoader());
-            // Simulate the entry that the losing thread leaves behind after a race to define the
-            // class.
+            // Simulate the lock table entry that Felix leaks when two threads race to define the
+            // same class.
             locks.put(loaded.getName(), Thread.currentThread());
 
             replaced.update();

@@ -3,10 +3,10 @@ package io.waystation.drlink.lease;
 /**
  * An idempotent request to a voter to grant or revoke a site lease.
  *
- * @param logId identifies the group's log
- * @param bytes a log size. In a grant, it is the size up to which the primary may write. In a probe
- *     or revocation, it is the highest write limit at which the mirror still accepts the possible
- *     data loss, or {@link #ANY_LOSS}
+ * @param logId identifies the broker group's log
+ * @param bytes a log size in bytes. In a grant, it is the write limit: the size up to which the
+ *     primary may write. In a probe or revocation, it bounds the data loss: the voter refuses if it
+ *     has granted a higher write limit. {@link #ANY_LOSS} disables that check.
  */
 public record Ballot(Motion motion, long logId, int epoch, long bytes) {
     /**
@@ -14,7 +14,7 @@ public record Ballot(Motion motion, long logId, int epoch, long bytes) {
      */
     public static final long ANY_LOSS = Long.MAX_VALUE;
 
-    /** The type of a request. */
+    /** The action that a ballot requests from the voter. */
     public enum Motion {
         /** Grants or renews the lease. */
         GRANT,

@@ -26,9 +26,9 @@ public record GroupLogIds(Path directory) {
     private static final Pattern LINE = Pattern.compile("1 (\\p{XDigit}{16})\n");
 
     /**
-     * Durably assigns a log to a group, and returns the log that the group has afterwards.
+     * Durably assigns a log id to a broker group, and returns the group's resulting log id.
      *
-     * @param replaces whether an earlier assignment is replaced
+     * @param replaces whether to overwrite an existing assignment
      */
     public synchronized long assign(GroupName group, long logId, boolean replaces) {
         Path file = directory.resolve("group-" + group.value());

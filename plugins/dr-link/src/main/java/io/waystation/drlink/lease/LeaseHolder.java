@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Renews a primary's lease for one group. Thread-safe and non-blocking. */
+/** Renews the primary's site lease for one broker group. Thread-safe and non-blocking. */
 public final class LeaseHolder {
     private final SiteQuorum quorum;
     private final LongSupplier clockNs;
@@ -16,7 +16,7 @@ public final class LeaseHolder {
     private SiteAuthority.@Nullable Permit latest;
     private volatile SiteEpoch ended = SiteEpoch.NONE;
 
-    /** Creates a holder without a lease. */
+    /** Creates an instance that does not hold a site lease yet. */
     public LeaseHolder(SiteQuorum quorum, LongSupplier clockNs, long leaseNs) {
         this.quorum = quorum;
         this.clockNs = clockNs;
@@ -47,7 +47,10 @@ public final class LeaseHolder {
                 });
     }
 
-    /** Returns whether the voters have ended an epoch, so that its lease is never renewed. */
+    /**
+     * Returns whether the voters have reported a site epoch as revoked or superseded by a later
+     * one, so that its lease is never renewed.
+     */
     public boolean hasEnded(SiteEpoch epoch) {
         return epoch.isLinked() && epoch.equals(ended);
     }

@@ -22,8 +22,9 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
     }
 
     /**
-     * Requests a lease, and passes the witness's vote and the mirror site's vote to the consumer.
-     * The lease is granted if either accepts.
+     * Requests a site lease from the witness and from the mirror site's nodes. The callback
+     * receives two votes: the witness's, and the majority vote of the mirror site. The lease is
+     * granted if either accepts.
      */
     void grant(Ballot ballot, Consumer<Vote> votes) {
         var unusedWitness = witness.requestVote(ballot).thenAccept(votes);
@@ -31,11 +32,12 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
     }
 
     /**
-     * Revokes an epoch. The mirror may be promoted if the result is {@code ACCEPTED}. The voters
-     * are probed first, so that nothing is revoked if only the link between the sites or only the
-     * witness has failed.
+     * Asks the voters to revoke a site epoch. The mirror may be promoted if the result is {@code
+     * ACCEPTED}. A dry-run ballot is sent first, so that nothing is revoked if only the link
+     * between the sites or only the witness has failed.
      *
-     * @param bytes see {@link Ballot#bytes}
+     * @param bytes the highest granted write limit at which the data loss is acceptable; see {@link
+     *     Ballot#bytes}
      */
     public CompletableFuture<Vote> revoke(long logId, int epoch, long bytes) {
         Ballot revoke = new Ballot(Ballot.Motion.REVOKE, logId, epoch, bytes);

@@ -31,7 +31,9 @@ public final class SiteVoter {
         this.startNs = clockNs.getAsLong();
     }
 
-    /** Decides on a ballot; blocks until the decision is durable. */
+    /**
+     * Votes on a request to grant or revoke a site lease. Blocks until the vote is stored durably.
+     */
     public Vote vote(Ballot ballot) {
         return logVoters.computeIfAbsent(ballot.logId(), LogVoter::new).vote(ballot);
     }
@@ -74,8 +76,8 @@ public final class SiteVoter {
             if (!current.isRevoked() && clockNs.getAsLong() - grantedNs < promiseNs) {
                 return Vote.LEASED;
             }
-            // A voter without stored state may have lost its disk, and may have granted any limit
-            // before that. Assume the worst case.
+            // A voter without stored state may have lost its disk, and may have granted any write
+            // limit before that. Assume that the possible data loss is unbounded.
             long granted = promise.epoch() == 0 ? Ballot.ANY_LOSS : current.bytesLimit();
             if (granted > ballot.bytes()) {
                 return Vote.LOSS_UNBOUNDED;

@@ -14,7 +14,7 @@ public enum Vote {
         this.explanation = explanation;
     }
 
-    /** Returns what this vote means for a failover. */
+    /** Returns a text for the operator that explains what this vote means for a failover. */
     public String explanation() {
         return explanation;
     }

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Stores each promise in a file of one line: format version, epoch, revoked, bytes limit. */
+/**
+ * Stores a voter's durable state in one file per log. The file has a single line with the format
+ * version, the site epoch, whether that epoch is revoked, and the granted write limit.
+ */
 public record VoteFiles(Path directory) implements VoteStore {
     private static final Pattern LINE = Pattern.compile("1 (\\d{1,9}) (true|false) (\\d{1,18})\n");
 

@@ -80,7 +80,7 @@ public final class LinkClient implements AutoCloseable {
         }
     }
 
-    /** Returns the text of a connection failure for operators. */
+    /** Describes a connection failure in a message for operators. */
     static String describe(IOException failure) {
         String message = Objects.requireNonNullElse(failure.getMessage(), "connection closed");
         return switch (failure) {

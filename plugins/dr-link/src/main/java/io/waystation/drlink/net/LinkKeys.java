@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** The key and the trusted certificates of the link. Thread-safe. */
+/** The TLS key and the trusted certificates of the disaster-recovery link. Thread-safe. */
 public final class LinkKeys {
     private static final String PROTOCOL = "TLSv1.3";
 
@@ -36,8 +36,9 @@ public final class LinkKeys {
 
     /**
      * Loads the keys like {@link #load}, and reloads them when the file changes. Only the
-     * certificates in the file are trusted, including that of its own key, so the nodes may share
-     * one key or have keys from one dedicated authority.
+     * certificates in the file are trusted, including the node's own certificate. The nodes can
+     * therefore either share one key, or use keys that a dedicated certificate authority has
+     * signed.
      */
     public static LinkKeys watch(NodeTls tls, Path keyStore, Path passwordFile) {
         Supplier<TlsFiles.Content> files =

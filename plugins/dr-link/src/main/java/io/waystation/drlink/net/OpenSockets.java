@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The plain sockets under TLS connections. Closing one unblocks its thread at once, whereas closing
- * the TLS socket waits for a blocked write. Thread-safe.
+ * Tracks the plain TCP sockets that underlie the link's TLS connections, so that they can be
+ * closed. Closing a plain socket unblocks its thread at once, whereas closing the TLS socket waits
+ * for a blocked write. Thread-safe.
  */
 final class OpenSockets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenSockets.class);

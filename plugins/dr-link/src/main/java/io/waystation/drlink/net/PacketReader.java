@@ -23,7 +23,7 @@ public final class PacketReader {
         this.wireBytes = wireBytes;
     }
 
-    /** Returns the compressed size. */
+    /** Returns the compressed size of the packet in bytes, as it was received. */
     public int wireBytes() {
         return wireBytes;
     }
@@ -59,7 +59,7 @@ public final class PacketReader {
         return StandardCharsets.UTF_8.decode(bytes()).toString();
     }
 
-    /** Reads a constant that was written by its name. */
+    /** Reads an enum constant that was encoded as its name. */
     public <T extends Enum<T>> T constant(Class<T> type) {
         try {
             return Enum.valueOf(type, text());

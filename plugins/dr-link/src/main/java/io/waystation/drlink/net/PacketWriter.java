@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 
-/** Builds a request or response; big-endian. Not thread-safe. */
+/** Encodes a request or response of the link protocol in big-endian byte order. Not thread-safe. */
 public final class PacketWriter {
     private ByteBuffer buffer = ByteBuffer.allocate(256);
 
@@ -32,7 +32,7 @@ public final class PacketWriter {
         return bytes(StandardCharsets.UTF_8.encode(value));
     }
 
-    /** Appends a count and the elements. */
+    /** Appends a list, encoded as the element count followed by the elements. */
     public <T> PacketWriter list(Collection<T> values, BiConsumer<PacketWriter, T> element) {
         number(values.size());
         values.forEach(value -> element.accept(this, value));

@@ -14,12 +14,15 @@ public final class Bandwidth {
     private final long bytesPerSecond;
     private long paidUntilNs = System.nanoTime();
 
-    /** Creates a limit; 0 means none. */
+    /** Creates a rate limiter. A rate of 0 means unlimited. */
     public Bandwidth(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Returns how long to wait before the next request. */
+    /**
+     * Returns how long the caller must wait before its next request in order to stay within the
+     * rate limit.
+     */
     public synchronized long delayMs() {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(paidUntilNs - System.nanoTime()));
     }
@@ -32,8 +35,8 @@ public final class Bandwidth {
 
     synchronized void charge(int bytes) {
         if (bytesPerSecond > 0) {
-            // Deduct the time that the request itself took from the delay, but at most one request
-            // interval.
+            // Count the time that the request itself took towards the rate-limiting delay, but
+            // credit at most one interval between requests.
             long earliestNs = System.nanoTime() - TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
             paidUntilNs =
                     earliestNs

@@ -16,7 +16,10 @@ public enum Operation {
     FAILOVER,
     RESEED,
     SETTINGS,
-    /** Requests a replica's lineage. It is sent only to a site at feature level 3. */
+    /**
+     * Requests a replica's log lineage (its history of epochs). It is sent only to a site at
+     * feature level 3.
+     */
     LINEAGE,
     /**
      * Assigns a log id to a group on the witness. A witness of an earlier release responds with an

@@ -88,7 +88,10 @@ public record RemoteNode(LinkClient client) {
                 .number();
     }
 
-    /** Returns the digest of the node's replica. */
+    /**
+     * Returns the log digest of the node's replica, which is used to verify that both sites have
+     * the same data.
+     */
     public LogSource.Digest digest(GroupName group) {
         return LinkCodec.digest(call(Operation.DIGEST, group, READ_TIMEOUT_MS));
     }
@@ -98,12 +101,15 @@ public record RemoteNode(LinkClient client) {
         return LinkCodec.manifest(call(Operation.CREATE_SNAPSHOT, group, SNAPSHOT_TIMEOUT_MS));
     }
 
-    /** Lists the snapshot that a mirror's replica has staged. */
+    /** Returns the manifest of the snapshot that a mirror's replica has downloaded and staged. */
     public SnapshotManifest stagedSnapshot(GroupName group) {
         return LinkCodec.manifest(call(Operation.STAGED_SNAPSHOT, group, READ_TIMEOUT_MS));
     }
 
-    /** Reads a part of the file with this index in a snapshot's manifest. */
+    /**
+     * Reads a chunk of a snapshot file. The file is identified by its index in the snapshot's
+     * manifest.
+     */
     public ByteBuffer readFile(
             GroupName group, long snapshotId, int file, long offset, Bandwidth bandwidth) {
         PacketReader response =

@@ -25,8 +25,8 @@ enum AckMode {
     }
 
     /**
-     * Returns the mode of the strategy that a decision names, or this mode if it names neither
-     * {@code sync} nor {@code async}.
+     * Returns the acknowledgement mode of the strategy that a controller decision specifies.
+     * Returns this mode if the decision specifies neither {@code sync} nor {@code async}.
      */
     AckMode overriddenBy(GroupDecision decision) {
         return of(decision.options().getOrDefault(GroupOptions.STRATEGY, strategy)).orElse(this);

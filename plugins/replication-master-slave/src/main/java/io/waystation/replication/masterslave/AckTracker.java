@@ -15,7 +15,10 @@ final class AckTracker {
     private AckMode mode;
     private AckMode nextMode;
 
-    /** The last index that was written before the latest mode change. */
+    /**
+     * The index of the last log frame that was written before the acknowledgement mode last
+     * changed.
+     */
     private long barrierIndex;
 
     private record Proposed(long index, long endPosition) {}

@@ -35,7 +35,10 @@ final class Follower {
         return node;
     }
 
-    /** Starts or continues the log comparison of a session, in response to the slave's hello. */
+    /**
+     * Starts or continues log matching (the search for the last common frame) with the slave, in
+     * response to its {@code Hello} message.
+     */
     void startSession(long newSession, long newRegistration) {
         if (newRegistration != registration) {
             // The slave has restarted, and may have lost frames that it had acknowledged.

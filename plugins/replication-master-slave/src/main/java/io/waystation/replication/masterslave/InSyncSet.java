@@ -41,7 +41,10 @@ final class InSyncSet {
         return union;
     }
 
-    /** Returns the proposed set, or the confirmed one if no change is in flight. */
+    /**
+     * Returns the proposed in-sync set, or the set that the controller has confirmed if no change
+     * is in flight.
+     */
     Set<NodeId> next() {
         return proposed == null ? confirmed.inSync() : proposed;
     }
@@ -56,8 +59,8 @@ final class InSyncSet {
     }
 
     /**
-     * Sends the pending proposal, if any, to the controller. It is called repeatedly until the
-     * controller decides.
+     * Sends the pending proposal for a new in-sync set, if any, to the controller. This method is
+     * called repeatedly until the controller decides.
      */
     void sendProposal() {
         if (proposed != null) {

@@ -19,12 +19,15 @@ final class LagTracker {
         this.lagMaxNs = lagMaxNs;
     }
 
-    /** Sets the lag limit, which applies from the next sample. */
+    /** Sets the maximum time by which an in-sync slave may lag. It applies from the next sample. */
     void lagMaxNs(long newLagMaxNs) {
         lagMaxNs = newLagMaxNs;
     }
 
-    /** Records a sample. The interval between calls determines the resolution of the lag. */
+    /**
+     * Records the last index of the master's log at the given time. The interval between calls
+     * determines how precisely lag is measured.
+     */
     void sample(long nowNs, long lastIndex) {
         lastSampledIndex = lastIndex;
         if (samples.isEmpty() || samples.getLast().index() < lastIndex) {
@@ -35,12 +38,18 @@ final class LagTracker {
         }
     }
 
-    /** Returns the index that every in-sync replica must have reached by now. */
+    /**
+     * Returns the log index that every in-sync replica must have reached by now in order to stay
+     * within the lag limit.
+     */
     long dueIndex() {
         return dueIndex;
     }
 
-    /** Returns the last index at the latest sample. A slave that has reached it is not lagging. */
+    /**
+     * Returns the last index of the master's log at the time of the latest sample. A slave that has
+     * reached it is not lagging.
+     */
     long lastSampledIndex() {
         return lastSampledIndex;
     }

@@ -28,7 +28,10 @@ import java.util.concurrent.TimeUnit;
  * records and additional ones, the master hands over to it. Confined to the group's executor.
  */
 final class LateReplicas {
-    /** How long a restarted master waits for connected replicas before it writes. */
+    /**
+     * How long a restarted master delays its first write, so that connected replicas can compare
+     * their logs with its own.
+     */
     private static final long START_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
@@ -62,8 +65,8 @@ final class LateReplicas {
     private boolean hasRaisedAlarms;
 
     /**
-     * The latest hand-over offer to a replica, and the time at which that incarnation of the
-     * replica got its first offer.
+     * The latest hand-over offer to a replica, and the time of the first offer since that replica
+     * last registered with the controller.
      */
     private record Offered(Offer offer, long registration, long firstNs) {}
 
@@ -81,10 +84,10 @@ final class LateReplicas {
         }
     }
 
-    /** Announces this master to the other members. */
+    /** Sends an {@link Invite} to every other member of the group, to announce this master. */
     void inviteAll() {
-        // This log cannot be stale after the first election or an unclean election, because those
-        // have already considered every log.
+        // This master's log cannot be outdated after the group's first election or an unclean
+        // election, because those elections have already considered every replica's log.
         boolean mayBeStale =
                 !log.isVerified()
                         && log.lastIndex() > 0
@@ -100,8 +103,9 @@ final class LateReplicas {
     }
 
     /**
-     * Returns whether the term's first frame must be delayed. If this master hands over before it
-     * writes that frame, it does not have to be rebuilt afterwards.
+     * Returns whether the master must delay writing the first frame of its term. A master that
+     * hands over before it writes that frame does not have to be rebuilt from another replica
+     * afterwards.
      */
     boolean delaysStart() {
         return isYielding() || (!uncompared.isEmpty() && nowNs() - electedNs < START_DELAY_NS);
@@ -112,7 +116,10 @@ final class LateReplicas {
         return successor != null;
     }
 
-    /** Responds to a {@link Hello} with the probe, or with an offer if the replica may be ahead. */
+    /**
+     * Responds to a replica's {@link Hello} with the given probe. If the replica's log may be ahead
+     * of this master's, it sends a hand-over offer instead.
+     */
     void respond(Follower follower, Hello hello, Probe probe) {
         if (successor != null && successor.node().equals(follower.node())) {
             return;
@@ -137,8 +144,8 @@ final class LateReplicas {
     }
 
     private @Nullable Offer offer(Hello hello, Probe probe) {
-        // Records of an earlier generation were discarded deliberately by an unclean election, so
-        // they do not justify a hand-over.
+        // The replica's extra records do not justify a hand-over if they predate an unclean
+        // election (an earlier term generation), because that election discarded them deliberately.
         if (hello.index() <= probe.index() || !term.hasSameGeneration(hello.indexTerm())) {
             return null;
         }
@@ -176,7 +183,10 @@ final class LateReplicas {
         uncompared.remove(node);
     }
 
-    /** Records that a missing replica has returned, and clears its alarm. */
+    /**
+     * Records that an in-sync replica that missed the election has returned, and clears the alarm
+     * about it.
+     */
     void onReturned(NodeId node) {
         if (missing.remove(node)) {
             context.listener().alarms().clear(RecoveryAlarms.ELECTED_WITHOUT, node.value());
@@ -184,15 +194,16 @@ final class LateReplicas {
     }
 
     /**
-     * Continues a hand-over and updates the alarms. Must be called after each controller decision
-     * and each tick.
+     * Advances a hand-over that is in progress, and updates the alarms about replicas that missed
+     * the election. Must be called after each controller decision and on each timer tick.
      */
     void update() {
         GroupDecision decision = inSync.confirmed();
         List.copyOf(missing).stream()
                 .filter(node -> !decision.members().containsKey(node))
                 .forEach(this::onReturned);
-        // The delay gives the replicas that took part in the election time to contact this master.
+        // Delay the alarms about missing replicas, so that the replicas that did take part in the
+        // election have time to contact this master.
         if (!hasRaisedAlarms && nowNs() - electedNs >= START_DELAY_NS) {
             hasRaisedAlarms = true;
             missing.forEach(
@@ -216,7 +227,7 @@ final class LateReplicas {
         }
     }
 
-    /** Clears the alarms. */
+    /** Clears the alarms about replicas that missed the election. */
     void close() {
         List.copyOf(missing).forEach(this::onReturned);
     }

@@ -32,7 +32,7 @@ final class LocalLog {
     private LogEnd beforeNewestTerm = LogEnd.EMPTY;
 
     /**
-     * Wraps a log.
+     * Wraps a replica's message log.
      *
      * @param onDurable called on any thread when {@link #durableIndex} has advanced
      * @param onVerified called when this log first contains everything that a master has committed
@@ -150,8 +150,8 @@ final class LocalLog {
 
     private void onFsynced(long index, int truncationsAtRequest) {
         synchronized (this) {
-            // Ignore an fsync from before a truncation, because its index may now hold a different
-            // frame.
+            // Ignore the completion of an fsync that was requested before the log was truncated,
+            // because its index may now hold a different frame.
             if (truncationsAtRequest != truncations || index <= durableIndex) {
                 return;
             }
@@ -196,8 +196,9 @@ final class LocalLog {
             LogFrame frame = log.read(index);
             return frame != null ? frame.term() : index == 0 ? Term.NONE : null;
         } catch (StoreDamagedException e) {
-            // The frame is damaged, but its term may be cached. Using the cached term lets a
-            // replica with the same log follow this master and then take over.
+            // The frame is damaged, but its term may be cached. With the cached term, log matching
+            // can still succeed, so that a replica with an intact copy can follow this master and
+            // then take over.
             if (index == beforeNewestTerm.index()) {
                 return beforeNewestTerm.term();
             }

@@ -32,10 +32,10 @@ final class LosslessElectionTracker {
     }
 
     /**
-     * Records the next decision.
+     * Records the next controller decision for the group.
      *
-     * @param isVerified whether this log has caught up with a master, and is therefore not an
-     *     outdated copy
+     * @param isVerified whether this replica's log has caught up with a master, and is therefore
+     *     not an outdated copy
      */
     void onDecision(GroupDecision next, boolean isVerified) {
         GroupDecision before = last;

@@ -141,12 +141,14 @@ final class MasterRole implements Role {
     /** Appends and replicates a record, or throws as {@link #checkWritable} does. */
     void propose(Term inTerm, BatchRecord record) {
         checkWritable(inTerm);
-        // An offset gap holds no message, so it may exceed the reserved position limit; the
+        // The master may write only up to the log position that the controller has reserved for it.
+        // A record that only skips offsets holds no message, so it may exceed that limit; the
         // controller then raises the limit.
         if (record.endPosition() >= inSync.confirmed().reach().limit()
                 && !record.contains(EntryKind.HOLE)) {
-            // Report this as a lost lease, because the controller raises the limit well in advance
-            // for as long as it recognizes this master.
+            // Report the reached position limit as a lost lease. The controller raises the limit
+            // well in advance, so a master normally reaches it only if the controller no longer
+            // recognizes that master.
             throw new WaystationException(Category.RETRY, noLeaseMessage());
         }
         long index = log.lastIndex() + 1;
@@ -195,8 +197,9 @@ final class MasterRole implements Role {
             try {
                 onHello(follower, hello);
             } catch (StoreDamagedException e) {
-                // If this master's log is damaged before it starts serving, make the error fatal.
-                // Otherwise it would remove in-sync replicas that could take over without loss.
+                // If this master finds its log damaged before it starts serving, make the error
+                // fatal. Otherwise it would shrink the in-sync set, removing replicas that could
+                // take over without data loss.
                 boolean stops =
                         !isActive && inSync.contains(from) && hello.index() >= log.appliedIndex();
                 throw stops
@@ -409,8 +412,9 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Returns whether a slave may join the in-sync set. It must have all committed frames, keep up
-     * with the log, and be the incarnation that is registered with the controller.
+     * Returns whether a slave may join the in-sync set. It must have all committed frames and must
+     * not be lagging. Its registration must also match the controller's, which shows that the
+     * controller has seen its latest restart.
      */
     private boolean hasCaughtUp(Follower follower) {
         long registered = inSync.confirmed().registration(follower.node());

@@ -22,10 +22,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One incarnation of a {@code sync} or {@code async} replica. The controller's decisions make it a
- * master or a slave, or neither while there is no master. All logic runs on the group's executor.
- * Other threads store their events in atomic fields, which each tick also checks, so no event is
- * lost when the executor's queue is full.
+ * A {@code sync} or {@code async} replica, from the time it is opened until it is closed. The
+ * controller's decisions make it a master or a slave, or neither while the group has no master.
+ *
+ * <p>All logic runs on the group's executor. Other threads store their events in atomic fields. A
+ * periodic tick also checks those fields, so no event is lost when the executor's queue is full.
  */
 final class MasterSlaveReplica implements Replica {
     static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -84,7 +85,8 @@ final class MasterSlaveReplica implements Replica {
         disconnectedNodes.remove(from);
         run(
                 () -> {
-                    // Apply any decision that arrived before this message first.
+                    // Before handling the message, apply any controller decision that arrived
+                    // earlier.
                     processPendingEvents();
                     if (role != null) {
                         role.receive(from, Message.decode(message));
@@ -163,8 +165,9 @@ final class MasterSlaveReplica implements Replica {
             if (role instanceof MasterRole master && master.term().equals(latest.term())) {
                 master.applyDecision(latest);
             } else if (latest.term().compareTo(log.bounds().lastTerm()) < 0) {
-                // The decision's term is older than this log, so the controller has restarted from
-                // an outdated disk. Take no role until it holds another election.
+                // The decision's term is older than the last term in this log, so the controller
+                // must have restarted from an outdated disk. Act as neither master nor slave until
+                // the controller holds another election.
                 switchRole(null);
             } else {
                 switchRole(
@@ -187,8 +190,8 @@ final class MasterSlaveReplica implements Replica {
             switchRole(null);
             return;
         }
-        // Read the registration from each decision, because it can change. A delayed report from an
-        // earlier incarnation of this replica can force it to register again.
+        // Read this replica's registration from each controller decision, because it can change. A
+        // delayed report from before this replica's last restart can force it to register again.
         long registration = latest.registration(context.node());
         SlaveRole next =
                 new SlaveRole(

@@ -50,7 +50,8 @@ sealed interface Message {
     /**
      * Sent by a slave to propose an index at which its log may match the master's.
      *
-     * @param registration identifies the slave's incarnation at the controller
+     * @param registration the slave's registration with the controller, which changes when the
+     *     slave restarts
      * @param index the highest index of the slave's log that can still match
      * @param indexTerm the term of the frame at that index
      */
@@ -77,8 +78,9 @@ sealed interface Message {
      *
      * @param position the end of the master's last record, which is at or before the probed index
      * @param crc the checksum of that record; 0 if there is none
-     * @param isStarted whether the master has written frames after the probed index. It would then
-     *     need a rebuild after the hand-over, so only committed records justify one
+     * @param isStarted whether the master has written frames after the probed index. The master
+     *     would then have to be rebuilt after a hand-over, so the slave accepts only if its
+     *     additional records are committed.
      */
     record Offer(Probe probe, long position, int crc, boolean isStarted) implements Message {
         @Override
@@ -92,7 +94,7 @@ sealed interface Message {
         }
     }
 
-    /** The slave accepts the offer of this session. */
+    /** Sent by a slave to accept the master's hand-over {@link Offer} in this session. */
     record Accept(Term term, long session) implements Message {}
 
     /**

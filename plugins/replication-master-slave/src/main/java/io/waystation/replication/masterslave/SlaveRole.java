@@ -44,8 +44,8 @@ final class SlaveRole implements Role {
     private boolean isFlushQueued;
 
     /**
-     * The master's first commit index in this session. The log is verified once it is durable up to
-     * that index.
+     * The first commit index that the master reported in this session. Once the local log is
+     * durable up to that index, it is known not to be an outdated copy.
      */
     private long indexToVerify = UNKNOWN;
 
@@ -56,16 +56,17 @@ final class SlaveRole implements Role {
         FOLLOWING,
         /** The slave cannot follow with its current data and must be rebuilt. */
         NEEDS_REBUILD,
-        /** The role has ended. */
+        /** The replica has left this slave role. */
         ENDED
     }
 
     /**
-     * Creates the role.
+     * Creates the slave role.
      *
-     * @param registration identifies this incarnation at the controller
-     * @param ackMode the acknowledgement mode that this node would use as master; the nodes' own
-     *     settings can differ
+     * @param registration this replica's registration with the controller, which changes when the
+     *     replica restarts
+     * @param ackMode the acknowledgement mode that this node would use as master; it can differ
+     *     from the current master's, because each node has its own settings
      */
     SlaveRole(
             ReplicaContext context,
@@ -216,7 +217,8 @@ final class SlaveRole implements Role {
     }
 
     /**
-     * Returns whether the frames after the probed index are proven never to have been acknowledged.
+     * Returns whether it is certain that no producer received an acknowledgement for this slave's
+     * frames after the probed index.
      */
     private boolean isTailUnacknowledged(Probe probe) {
         Term last = log.bounds().lastTerm();
@@ -228,8 +230,8 @@ final class SlaveRole implements Role {
     }
 
     /**
-     * Copies the frames after an index to the quarantine. Returns false if it is full, in which
-     * case the next session retries.
+     * Copies the frames after an index to the quarantine. Returns false if the quarantine is full,
+     * in which case the next replication session retries.
      */
     private boolean quarantineAfter(long index, boolean isUnacknowledged) {
         try {

@@ -52,20 +52,21 @@ final class TermStart {
     }
 
     /**
-     * Returns whether term {@code last} directly precedes term {@code now}. A log that ends in that
-     * term was written by the previous master, and so contains nothing that the previous master
-     * lacked.
+     * Returns whether term {@code last} directly precedes term {@code now}. A log that ends in such
+     * a term was written by the previous master, so it contains no frame that the previous master
+     * did not have.
      */
     private static boolean isFromPreviousMaster(Term last, Term now) {
-        // Term numbers restart at a change of strategy, and an unclean election increments the
+        // Compare the generations too, because term numbers restart when the replication strategy
+        // changes. A difference of one is allowed, because an unclean election increments the
         // generation by one.
         return last.number() + 1 == now.number() && now.generation() - last.generation() <= 1;
     }
 
     /**
-     * Returns whether this is the first election after {@code cluster recover} and the log reaches
-     * the term of the last known master. A recovery is recognized by a strategy epoch that starts
-     * at index 0 but has a start term.
+     * Returns whether this is the first election after {@code waystation cluster recover}, and this
+     * log includes the term of the last known master. A recovery is detected from the group's
+     * strategy epoch, which then starts at index 0 but has a start term.
      */
     private static boolean isCompleteAfterRecovery(Term last, GroupDecision election) {
         Era epoch = election.era();

@@ -15,7 +15,10 @@ import java.util.Set;
  * writes. Immutable.
  */
 record WriteQuorum(GroupOptions options, ZonePolicy zones) {
-    /** Applies the options of a decision on top of the node's own. */
+    /**
+     * Creates the quorum rule from the node's own group options, overridden by the options in a
+     * controller decision.
+     */
     static WriteQuorum of(GroupOptions own, GroupDecision decision) {
         return new WriteQuorum(own.with(decision.options()), ZonePolicy.of(decision.options()));
     }

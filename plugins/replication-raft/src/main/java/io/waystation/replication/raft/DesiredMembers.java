@@ -14,14 +14,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The desired membership of the Raft group, as the leader sees it. The controller supplies the
- * nodes, and each node announces its own member number. Each step is derived from the current
- * membership alone, so any leader can continue where another stopped.
+ * The desired membership of the Raft group, as the leader sees it. The controller supplies the list
+ * of nodes. Each node announces its own member number, which distinguishes its current replica from
+ * any earlier one on that node. Each membership change is derived from the current membership
+ * alone, so a new leader can continue where the previous one stopped.
  */
 final class DesiredMembers {
     /**
-     * The number of consecutive identical updates that are required before the leader acts, because
-     * a deposed controller leader can keep publishing for a second.
+     * The number of consecutive identical membership updates from the controller that the Raft
+     * leader requires before it acts. A deposed controller leader can keep publishing stale updates
+     * for a second.
      */
     private static final int STABLE_UPDATES_MIN = 4;
 
@@ -43,12 +45,15 @@ final class DesiredMembers {
         return drained.contains(node);
     }
 
-    /** Returns the desired nodes of the latest update. */
+    /** Returns the desired member nodes from the controller's latest update. */
     List<NodeId> nodes() {
         return nodes;
     }
 
-    /** Records the member number that a node without a leader has announced. */
+    /**
+     * Records the Raft member number that a node has announced. A node announces its number while
+     * it has no leader.
+     */
     void onAnnouncement(NodeId node, int number) {
         announcedNumbers.put(node, number);
     }

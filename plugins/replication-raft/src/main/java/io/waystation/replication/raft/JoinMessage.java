@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
  * group. The format is big-endian: version (int8, 2), kind (int8), base term (int64), member number
  * (int32).
  *
- * @param baseTerm the base term of the sender's strategy epoch; a different value identifies a
- *     different Raft group
- * @param number the sender's member number, or 0 if it is irrelevant
+ * @param baseTerm the base term of the sender's strategy epoch (the period since the group last
+ *     changed its replication strategy); a different value identifies a different Raft group
+ * @param number the sender's Raft member number, or 0 if the message type does not need it
  */
 record JoinMessage(Kind kind, Term baseTerm, int number) {
     private static final byte VERSION = 2;

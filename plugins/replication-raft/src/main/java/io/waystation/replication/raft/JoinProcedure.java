@@ -16,7 +16,7 @@ final class JoinProcedure {
     private final Set<NodeId> awaited;
     private boolean isGroupFormed;
 
-    /** The next action of the replica. */
+    /** What the joining replica must do next. */
     enum Action {
         WAIT,
         FOUND_GROUP,

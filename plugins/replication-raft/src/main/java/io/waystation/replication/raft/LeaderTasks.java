@@ -112,10 +112,10 @@ final class LeaderTasks {
     }
 
     /**
-     * Transfers leadership.
+     * Transfers Raft leadership to another voter.
      *
-     * @param to the target, or null for any caught-up voter. The choice is made here, because Raft
-     *     itself would also choose a lagging voter
+     * @param to the target node, or null for any caught-up voter. This method then selects the
+     *     voter itself, because the Raft library might select a lagging one.
      */
     void handOver(RaftLog log, @Nullable NodeId to, long recentCommitIndex) {
         NodeId successor = to != null ? to : chooseSuccessor(log, recentCommitIndex);

@@ -31,14 +31,15 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One incarnation of a {@code raft} replica. Raft reports leadership and commits on its own
- * threads, and this class forwards them to the broker, using the Raft term as the master's term.
- * Everything else runs on the group's executor.
+ * A replica of the {@code raft} strategy, from the time it is opened until it is closed. The Raft
+ * library reports leadership changes and commits on its own threads. This class forwards them to
+ * the broker, using the Raft term as the master's term. Everything else runs on the group's
+ * executor.
  */
 final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica {
     /**
-     * The tick interval. A replica counts as in sync if it has everything that was committed one
-     * tick ago.
+     * The interval of the replica's periodic task (the tick). A replica counts as in sync if it has
+     * everything that was committed one tick ago.
      */
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -53,7 +54,10 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     private final LeaderTasks leaderTasks;
     private final ZoneGate zones;
 
-    /** The Raft member, or null before this replica has joined the group and after it is closed. */
+    /**
+     * This replica's handle on the Raft group, or null before the replica has joined the group and
+     * after it is closed.
+     */
     private @Nullable RaftLog log;
 
     /** This replica's member number in the Raft group. */
@@ -253,7 +257,8 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
             now.retainAll(desired.nodes());
         }
         if (open.leader() == null) {
-            // Raise no new alarm before a leader has been elected.
+            // While there is no leader, keep the existing alarms about replicas that missed an
+            // election, but raise no new ones.
             now.retainAll(missing);
         }
         ReplicaAlarms alarms = context.listener().alarms();

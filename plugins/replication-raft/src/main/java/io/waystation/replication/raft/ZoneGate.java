@@ -18,12 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Delays a leader's commit notifications, and with them the acknowledgements, until enough zones
- * store the records. A Raft majority by itself may be in a single zone.
+ * Delays a leader's commit notifications, and with them the acknowledgements to producers, until
+ * enough zones store the records. This is needed because a Raft majority can be in a single zone.
  *
- * <p>If the zones are disconnected or lag for more than {@code inSyncLagMs}, the gate is bypassed
- * until they catch up. Under {@code refuse}, the sends in flight fail first and new ones are
- * refused.
+ * <p>If the required zones are disconnected or lag for more than {@code inSyncLagMs}, commits are
+ * no longer delayed until those zones catch up. If the zone policy is {@code refuse}, the sends in
+ * flight are failed first, and new ones are refused.
  *
  * <p>Raft threads call {@link #committed} and {@link #setLeading}; the rest runs on the group's
  * executor. Raft is never queried under this object's lock, because it calls this class with its
@@ -47,8 +47,8 @@ final class ZoneGate {
     private long releasedIndex;
 
     /**
-     * Counts the changes of leadership, so that observations from an earlier leadership are
-     * discarded.
+     * A counter of leadership changes, used to discard zone checks that were started under an
+     * earlier leadership.
      */
     private long epoch;
 
@@ -102,8 +102,9 @@ final class ZoneGate {
         if (policy.minZones() == 1 || policy.belowMinZones() == BelowMinimum.DEGRADE) {
             return;
         }
-        // Check the zones of the records that are already committed. This also protects retried
-        // sends, because the records of a previous leader are committed without a zone check.
+        // Check that enough zones store the records that are already committed. This also covers a
+        // retried send whose record the previous leader wrote, because such records are committed
+        // without a zone check.
         Commit released = released();
         boolean isMet = policy.isMetBy(holders.apply(released.index()));
         update(released, isMet);
@@ -113,9 +114,9 @@ final class ZoneGate {
     }
 
     /**
-     * Detects the loss and the return of a zone.
+     * Checks periodically whether enough zones are still in sync, or are in sync again.
      *
-     * @param recentIndex the commit index of the previous tick
+     * @param recentIndex the commit index at the previous call
      */
     void tick(long recentIndex) {
         Commit released = released();
@@ -167,7 +168,8 @@ final class ZoneGate {
     }
 
     private synchronized Commit released() {
-        // Use at least index 1, because even a disconnected member counts as having index 0.
+        // Use at least index 1 for the zone check. Every member counts as having index 0, even a
+        // disconnected one.
         return new Commit(Math.max(1, releasedIndex), nowNs(), epoch);
     }
 

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Lets an operator start a hold without access to the node's files. */
+/**
+ * A plugin action that lets an operator start a maintenance hold, which blocks writes, without
+ * access to the node's files.
+ */
 @Component
 public final class HoldAction implements PluginAction {
     private final Path hold;

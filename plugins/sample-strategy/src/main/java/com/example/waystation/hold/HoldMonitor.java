@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Reports a hold as an alarm and as a gauge. */
+/** Reports an active maintenance hold, which blocks writes, as an alarm and as a gauge metric. */
 @Component(immediate = true)
 public final class HoldMonitor implements PluginMonitor {
     private final Path hold;

@@ -17,8 +17,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * A console panel that shows whether a hold is active, since when, and the reason from the hold
- * file.
+ * A console panel that shows whether a maintenance hold is blocking writes, when it started, and
+ * the reason from the hold file.
  */
 @Component
 public final class HoldPanel implements ConsolePanel {

@@ -36,8 +36,8 @@ final class HoldReplica implements Replica {
     }
 
     /**
-     * Becomes the master in a term that is higher than any in the log, and therefore higher than
-     * any that was ever announced.
+     * Makes this replica the master in a term that is higher than any in its log. That term is also
+     * higher than any that the replica has ever reported to the broker.
      */
     @Override
     public void start() {
@@ -86,7 +86,8 @@ final class HoldReplica implements Replica {
             if (e.category() != Category.RETRY) {
                 throw e;
             }
-            // The disk is full. The group stays readable until the retry succeeds.
+            // The disk is full, so retry the append later. The group stays readable in the
+            // meantime.
             context.executor().schedule(RETRY_INTERVAL_NS, this::beginTerm);
         }
     }

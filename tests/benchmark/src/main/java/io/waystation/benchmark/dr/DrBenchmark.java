@@ -54,7 +54,8 @@ final class DrBenchmark implements Callable<Integer> {
     }
 
     public static void main(String[] arguments) {
-        // The nodes run in separate process sessions, so Ctrl-C does not reach them.
+        // Kill the child processes on exit. The nodes run in separate process sessions, so Ctrl-C
+        // does not reach them.
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(

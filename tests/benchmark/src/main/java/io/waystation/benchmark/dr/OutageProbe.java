@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Sends every 20 ms and records the longest time between two acknowledgements. Thread-safe. */
+/**
+ * Measures outages by sending a message every 20 ms and recording the longest time between two
+ * acknowledgements. Thread-safe.
+ */
 final class OutageProbe implements AutoCloseable {
     private static final long INTERVAL_NS = 20_000_000;
     private static final int SENDS_UNTIL_RECOVERED = 50;

@@ -1,4 +1,7 @@
-/** Measures disaster recovery and backups against their targets. */
+/**
+ * Benchmarks disaster recovery and backups, and compares the results with the project's performance
+ * targets.
+ */
 @NullMarked
 package io.waystation.benchmark.dr;
 

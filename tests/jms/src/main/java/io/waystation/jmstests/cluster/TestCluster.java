@@ -25,7 +25,10 @@ import java.util.function.Consumer;
  * nodes are killed on close or when the JVM exits. Not thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
-    /** The timeout of each step. It is long in order to tolerate overloaded machines. */
+    /**
+     * The timeout for each cluster operation that a test waits for. It is long in order to tolerate
+     * overloaded machines.
+     */
     public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     public static final Path INSTALLATION =
@@ -69,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
         nodes.awaitInSync(TIMEOUT);
     }
 
-    /** Returns the single node that the tests of this JVM share. */
+    /** Returns the single-node cluster that all tests in this JVM share. */
     public static synchronized TestCluster shared() {
         if (shared == null) {
             shared = new TestCluster(1, 1, ClusterPlan.SINGLE, false);

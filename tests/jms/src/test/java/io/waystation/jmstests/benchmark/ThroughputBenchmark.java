@@ -11,7 +11,10 @@ import java.util.concurrent.Callable;
 
 import javax.jms.ConnectionFactory;
 
-/** Runs the same workloads against Artemis and a node in turn, and prints a table per round. */
+/**
+ * Runs the same JMS workloads alternately against Artemis and a Waystation node, and prints a table
+ * of results for each round.
+ */
 final class ThroughputBenchmark {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("seconds", 5));
     private static final int ROUNDS = Integer.getInteger("rounds", 4);

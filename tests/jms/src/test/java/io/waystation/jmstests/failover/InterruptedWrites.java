@@ -60,8 +60,8 @@ final class InterruptedWrites implements AutoCloseable {
     }
 
     /**
-     * Starts both writes and returns once the broker has applied them. The relay withholds the
-     * responses from the client.
+     * Starts the send and the transaction commit, and returns once the broker has applied both. The
+     * TCP relay withholds the responses from the client.
      */
     void startWithoutResponses(Executor threads) throws JMSException {
         broker.relay.hold(TcpRelay.Direction.BACKWARD);

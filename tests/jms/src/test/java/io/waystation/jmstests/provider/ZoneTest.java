@@ -49,8 +49,8 @@ class ZoneTest extends JmsFixture {
         do {
             assertBlocked(result);
         } while (receiver.getState() != Thread.State.TIMED_WAITING);
-        // The broker executes a connection's requests in order, so this round trip confirms the
-        // receive request.
+        // The broker executes a connection's requests in order, so the response to this request
+        // proves that it has processed the receive request.
         zoned.createSession().createTemporaryQueue();
         return result;
     }

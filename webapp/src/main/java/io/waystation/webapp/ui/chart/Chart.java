@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A time-series chart of one measure, drawn by {@code charts.js} with uPlot. */
+/** A time-series chart of one metric, drawn by {@code charts.js} with the uPlot library. */
 @StyleSheet("context://uplot/uPlot.min.css")
 @JavaScript("context://uplot/uPlot.iife.min.js")
 @JavaScript("context://charts.js")

@@ -16,12 +16,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Charts of several measures over one period. A live page calls {@link #load}, then {@link #show}.
+ * A set of charts that show several metrics over the same time period. A refreshing page calls
+ * {@link #load}, then {@link #show}.
  */
 public final class Charts extends Div {
     private static final long serialVersionUID = 1;
 
-    /** The history of one period. */
+    /** The metric history for one time period. */
     public record Data(Period period, Timeline timeline) {}
 
     private final transient List<Chart> charts;
@@ -52,7 +53,10 @@ public final class Charts extends Div {
         return select;
     }
 
-    /** Reads the history unless it is unchanged. Does not need the session lock. */
+    /**
+     * Reads the metric history for the selected period, or returns the displayed data if there are
+     * no newer samples. Does not need the Vaadin session lock.
+     */
     public Data load(Operator operator) {
         Period requested = period;
         Data last = shown;
@@ -65,12 +69,15 @@ public final class Charts extends Div {
                 : new Data(requested, operator.history().read(requested));
     }
 
-    /** Draws all lines. */
+    /** Draws every time series in the data. */
     public void show(Data data) {
         show(data, "");
     }
 
-    /** Draws the lines of one topic, group or node, including its replicas ({@code group@node}). */
+    /**
+     * Draws only the time series of one topic, group or node, including those of its replicas
+     * ({@code group@node}).
+     */
     public void show(Data data, String subject) {
         if (data.period != period || (data.equals(shown) && subject.equals(shownSubject))) {
             return;

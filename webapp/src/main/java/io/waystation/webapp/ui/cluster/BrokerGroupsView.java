@@ -159,8 +159,8 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
     }
 
     /**
-     * Runs the handover in the background. It can take ten seconds, and continues if the user
-     * leaves the view.
+     * Runs the master handover in the background. It can take ten seconds, and continues if the
+     * user leaves the view.
      */
     private void handOver(String group, String node) {
         Operator operator = operator();
@@ -278,8 +278,8 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
     }
 
     /**
-     * Returns the current version of the selected group. The grid itself keeps the object that was
-     * clicked.
+     * Returns the latest data of the selected broker group. The grid's own selection still holds
+     * the object from the time of the click.
      */
     private Optional<BrokerGroup> selected() {
         return grid.asSingleSelect().getOptionalValue().flatMap(group -> groups.find(group.name()));

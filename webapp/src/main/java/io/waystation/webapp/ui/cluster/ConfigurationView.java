@@ -170,9 +170,9 @@ public final class ConfigurationView extends ConsoleView {
     }
 
     /**
-     * Shows a plan's changes and asks for confirmation.
+     * Shows the planned configuration changes and asks for confirmation.
      *
-     * @param work applies the plan and returns the new revision number
+     * @param work applies the changes and returns the new revision number
      */
     private void preview(
             String title, ConfigurationPlan plan, String submitKey, LongSupplier work) {

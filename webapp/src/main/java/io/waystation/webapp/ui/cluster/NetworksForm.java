@@ -40,7 +40,10 @@ record NetworksForm(ConsoleView view, Zone zone) {
                                         .changeNetworks(zone.name(), list(networks.getValue())));
     }
 
-    /** Returns the effect of the entered networks, or the validation error. */
+    /**
+     * Returns the preview text that describes the effect of the entered client networks, or the
+     * validation error if they are invalid.
+     */
     private String preview(String networks) {
         try {
             Map<String, List<String>> changes =

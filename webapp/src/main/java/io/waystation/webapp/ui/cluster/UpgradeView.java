@@ -24,7 +24,7 @@ import io.waystation.webapp.ui.Status;
 
 import java.util.List;
 
-/** The releases of the nodes, and the start and progress of a rolling upgrade. */
+/** Shows the release that each node runs, starts a rolling upgrade and shows its progress. */
 @Route(value = "upgrade", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.CLUSTER,

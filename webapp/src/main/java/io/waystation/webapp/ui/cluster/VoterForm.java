@@ -18,7 +18,8 @@ import java.util.function.BiFunction;
 /**
  * A dialog that previews and then adds or removes controller voters.
  *
- * @param listsVoters true to offer the current voters, false to offer the other nodes
+ * @param listsVoters true to let the user choose among the current voters, false to choose among
+ *     the nodes that are not voters
  */
 record VoterForm(
         String action,

@@ -14,7 +14,10 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 
-/** Downloads the messages of a quarantined log tail, in the format of {@code quarantine export}. */
+/**
+ * Downloads the messages that were truncated from the end of a log and quarantined, in the format
+ * of {@code quarantine export}.
+ */
 final class QuarantineExport implements DownloadHandler {
 
     private static final long serialVersionUID = 1;

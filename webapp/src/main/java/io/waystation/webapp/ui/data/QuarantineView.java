@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** The quarantined tails and stores of all nodes, and the actions on them. */
+/**
+ * Lists the truncated log tails and message stores that all nodes hold in quarantine, and offers
+ * actions on them.
+ */
 @Route(value = "quarantine", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.DATA,

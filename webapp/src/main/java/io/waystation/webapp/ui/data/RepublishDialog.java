@@ -19,8 +19,8 @@ import io.waystation.webapp.ui.RowFilter;
 import java.util.concurrent.Future;
 
 /**
- * A dialog that previews and then republishes the messages of a quarantined log tail. Closing it
- * stops the running preview or republish.
+ * A dialog that previews and then republishes messages that were truncated from the end of a log
+ * and quarantined. Closing it stops a preview or republish operation that is in progress.
  */
 final class RepublishDialog extends Dialog {
 

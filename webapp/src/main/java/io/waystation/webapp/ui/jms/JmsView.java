@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
-/** JMS destinations, subscriptions and transactions in doubt. */
+/** Shows JMS destinations, subscriptions and in-doubt XA transactions. */
 @Route(value = "jms", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.MESSAGING,

@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Streams every match of a search as JSON Lines. */
+/** Streams all messages that match a search as a JSON Lines download. */
 final class MessageExport implements DownloadHandler {
     private static final long serialVersionUID = 1;
 
@@ -22,7 +22,7 @@ final class MessageExport implements DownloadHandler {
     /**
      * Creates a download handler.
      *
-     * @param source passes each message to the given sink
+     * @param source a function that passes each message to export to the consumer that it is given
      */
     MessageExport(Consumer<Consumer<FoundMessage>> source) {
         this.source = source;

@@ -54,8 +54,8 @@ final class MessageForm {
         body.setLabel(view.getTranslation("messages.body"));
         body.setMaxHeight("12rem");
         body.setValue(original);
-        // Read the value back from the field, so that it compares equal if the user does not edit
-        // it.
+        // Store the body text as the field returns it, so that a later comparison finds no change
+        // unless the user has edited it.
         this.original = body.getValue();
     }
 

@@ -106,8 +106,8 @@ final class MessageSearchForm extends Div {
         topic.setInvalid(topic().isEmpty());
         text.setInvalid(!isScan() && text().isEmpty());
         offset.setInvalid(!offsetDigits().matches("\\d{0,18}"));
-        // Validate the end time only if it has a value. An incomplete time has none, and this must
-        // not clear the error that the field shows for it.
+        // Validate the end time only if the field has a value. A partly entered time has no value,
+        // and validating it would clear the error that the field already shows.
         if (!to.isEmpty()) {
             to.setInvalid(to.epochMs() <= from.epochMs());
         }
@@ -139,7 +139,10 @@ final class MessageSearchForm extends Div {
         return mode() == Mode.NEWEST || mode() == Mode.OLDEST;
     }
 
-    /** Removes the criteria that would hide new messages. */
+    /**
+     * Switches to a newest-first scan and clears the offset and end time, which would hide newly
+     * arriving messages.
+     */
     void followNewest() {
         mode.setValue(Mode.NEWEST);
         offset.clear();

@@ -73,7 +73,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
     private int pageIndex;
     private String topic = "";
 
-    /** The scan whose results are displayed; null after an index lookup. */
+    /**
+     * The topic scan whose results are displayed, or null if the results come from a lookup by key
+     * or message id.
+     */
     private transient volatile MessageBrowser.@Nullable Selection selection;
 
     private volatile boolean isTailing;

@@ -26,8 +26,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The message count and rate columns of a grid. Every row initially shows sampled values, so that
- * the grid can sort all rows. After that, only the visible rows are refreshed, every ten seconds.
+ * Adds message count and rate columns to a grid. Every row initially shows the most recently
+ * sampled values, so that the grid can sort all rows. After that, only the visible rows are
+ * refreshed, every ten seconds.
  *
  * @param <T> the row type
  */

@@ -10,7 +10,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.chart.Charts;
 
-/** All measures over the last hour, day or month. */
+/** Shows charts of all metrics over the last hour, day or month. */
 @Route(value = "charts", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.MONITORING,

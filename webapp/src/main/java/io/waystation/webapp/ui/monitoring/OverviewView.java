@@ -126,8 +126,9 @@ public final class OverviewView extends LiveView<List<Runnable>> {
     }
 
     /**
-     * Returns one page update per section. The local sections come first, so that alarms and charts
-     * are still shown when the cluster is unreachable.
+     * Fetches the data for each section of the page, and returns the tasks that display it. This
+     * node's own data is fetched first, so that alarms and charts are still shown when the cluster
+     * is unreachable.
      */
     @Override
     public List<Runnable> fetch(Operator operator) {
@@ -154,8 +155,9 @@ public final class OverviewView extends LiveView<List<Runnable>> {
     }
 
     /**
-     * Returns the site links. On failure, queues an error message and returns none, so that the
-     * local topology is still shown.
+     * Returns the status of the disaster-recovery links to the other site. On failure, it adds an
+     * error message to {@code updates} and returns an empty list, so that the local topology is
+     * still shown.
      */
     private List<Sites.Link> siteLinks(Operator operator, List<Runnable> updates) {
         try {

@@ -13,10 +13,14 @@ import io.waystation.management.resilience.Resilience;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
-/** The dialog that previews and applies a repair. */
+/**
+ * The dialog that previews and applies the repair of the problems that the resilience check has
+ * found.
+ */
 final class RepairForm {
     /**
-     * Maximum number of repair requests. Each takes up to 20 seconds, so this allows about an hour.
+     * Maximum number of requests that one cluster repair sends. Each takes up to 20 seconds, so
+     * this allows about an hour.
      */
     private static final int REQUESTS_MAX = 180;
 

@@ -54,7 +54,7 @@ public final class ResiliencePanel extends HorizontalLayout {
         add(repair);
     }
 
-    /** Returns the displayed result; empty until the first check has finished. */
+    /** Returns the displayed resilience report, or empty until the first check has finished. */
     public Optional<ResilienceReport> latest() {
         return Optional.ofNullable(latest);
     }
@@ -66,8 +66,8 @@ public final class ResiliencePanel extends HorizontalLayout {
             UI ui = event.getUI();
             AtomicBoolean isActive = new AtomicBoolean(true);
             isPolling = isActive;
-            // Use a separate thread instead of the shared ticker, because a frozen node delays a
-            // check by seconds.
+            // Poll on a separate thread instead of the shared refresh pool, because an unresponsive
+            // node delays a resilience check by seconds.
             Thread.startVirtualThread(() -> poll(ui, operator, isActive));
         }
     }
@@ -86,8 +86,9 @@ public final class ResiliencePanel extends HorizontalLayout {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         } catch (ManagementException | UIDetachedException sessionEnded) {
-            // The session has ended, so stop polling. The check reports cluster failures as
-            // findings and does not throw them.
+            // The user's session has ended, so stop polling. Nothing else causes these exceptions,
+            // because the resilience check reports cluster failures in its result instead of
+            // throwing.
         }
     }
 

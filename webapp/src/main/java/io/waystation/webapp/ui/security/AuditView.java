@@ -112,7 +112,8 @@ public final class AuditView extends ConsoleView {
         String filtered = filter.getValue();
         filterText = filtered;
         AuditLog audit = operator().audit();
-        // Fix the end time so that new records do not shift the pages.
+        // Use the same end time for all page queries, so that new audit records do not shift the
+        // pages.
         long nowMs = System.currentTimeMillis();
         grid.setItems(
                 query ->

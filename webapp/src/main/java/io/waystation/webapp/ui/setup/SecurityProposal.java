@@ -42,8 +42,8 @@ final class SecurityProposal extends VerticalLayout {
     }
 
     /**
-     * Shows the proposal if the changes open the node to the network. A joining node gets none,
-     * because it inherits both settings from its cluster.
+     * Shows the recommendation if the new settings make the node reachable from the network. It is
+     * not shown for a joining node, which inherits TLS and access control from its cluster.
      */
     void update(Operator operator, NodeChoice before, NodeChoice desired) {
         setVisible(
@@ -62,8 +62,8 @@ final class SecurityProposal extends VerticalLayout {
     }
 
     /**
-     * Enables the selected protections. Must be called before the settings are written, so that a
-     * failure never leaves an open node unprotected.
+     * Enables TLS and access control, if the user has selected them. Must be called before the
+     * node's settings are written, so that a failure never leaves a reachable node unprotected.
      */
     void apply(Operator operator) {
         if (isVisible() && tls.getValue()) {

@@ -36,7 +36,7 @@ public final class SetupWizardView extends ConsoleView {
 
     private static final long serialVersionUID = 1;
 
-    /** The strategies with which a group can start from a single replica. */
+    /** The replication strategies that allow a broker group to start with a single replica. */
     private static final List<String> STRATEGIES = List.of("single", "sync", "async");
 
     private final TextField name = new TextField(getTranslation("guide.name"));

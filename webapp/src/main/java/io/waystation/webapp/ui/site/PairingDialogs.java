@@ -9,7 +9,10 @@ import com.vaadin.flow.component.textfield.TextField;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
-/** The two steps of pairing: a token is created at the primary site and entered at the mirror. */
+/**
+ * The dialogs that pair two sites for disaster recovery. The first creates a token at the primary
+ * site, and the second accepts that token at the mirror site.
+ */
 record PairingDialogs(ConsoleView view) {
     void pair() {
         TextField site = field("site");

@@ -105,8 +105,9 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     }
 
     /**
-     * Asks for confirmation and then fails the group over to the mirror site. If only the other
-     * site still has a master of the group, that site is promoted instead.
+     * Asks for confirmation and then fails the broker group over to the mirror site. If the mirror
+     * site has no master of the group but the primary site has one, the primary site is the
+     * failover target instead.
      */
     private void failOver(Sites.Link link) {
         Sites sites = operator().sites();

@@ -26,7 +26,10 @@ final class PlanDialog {
     private final List<AbstractField<?, ?>> fields;
     private final Div preview = new Div();
 
-    /** The preview and apply calls for one snapshot of the field values. */
+    /**
+     * The calls that preview and apply a topology change, bound to the values that the form's
+     * fields had at one time.
+     */
     record Request(Supplier<TopologyPlan> preview, Runnable apply) {}
 
     PlanDialog(ConsoleView view, String action, AbstractField<?, ?>... fields) {

@@ -24,7 +24,10 @@ import io.waystation.webapp.ui.Status;
 
 import java.util.stream.Collectors;
 
-/** Shows the controller's nodes and broker groups, and adds, changes and removes them. */
+/**
+ * Shows the nodes and broker groups that are registered with the controller, and adds, changes and
+ * removes them.
+ */
 @Route(value = "topology", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.CLUSTER,

@@ -253,10 +253,10 @@ public final class BrokerGroupCommand extends CommandGroup {
         private boolean isDryRun;
 
         /**
-         * Runs or previews an action on the group.
+         * Runs an action on the broker group, or previews it with {@code --dry-run}.
          *
-         * @param parameter the name of the request parameter that holds the node
-         * @param columns the columns of the preview
+         * @param parameter the name of the HTTP request parameter that carries the node id
+         * @param columns the fields of the preview to print as table columns
          */
         final void change(
                 ApiClient client, String action, String parameter, String node, String... columns) {

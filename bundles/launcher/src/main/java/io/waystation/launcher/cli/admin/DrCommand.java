@@ -57,7 +57,10 @@ public final class DrCommand extends CommandGroup {
                 "detail");
     }
 
-    /** A command that changes nothing without {@code --yes}. */
+    /**
+     * Base class of commands that require {@code --yes}. Without it, they only show the status of
+     * the link between the sites.
+     */
     abstract static class Confirmed extends ConsoleCommand {
         @Option(
                 names = "--yes",

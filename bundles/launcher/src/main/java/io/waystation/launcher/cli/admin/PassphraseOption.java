@@ -20,7 +20,10 @@ final class PassphraseOption {
                     "File with the passphrase, if the backup was taken with backup.passphraseFile.")
     private @Nullable Path file;
 
-    /** Checks a backup's settings, unless they are encrypted and no passphrase is given. */
+    /**
+     * Verifies that the settings file in a backup can be read. The check is skipped if the file is
+     * encrypted and no passphrase is given.
+     */
     void verify(Path directory) {
         Path settings = directory.resolve(BackupSettings.IN_BACKUP);
         if (file == null
@@ -34,8 +37,9 @@ final class PassphraseOption {
     }
 
     /**
-     * Reads a backup's settings. Returns empty for a single-group backup or one written by the
-     * first release, which contain none.
+     * Reads the users and settings that a backup contains. Returns empty if it has none, which is
+     * the case for backups of a single broker group and for backups written by Waystation's first
+     * release.
      */
     Optional<BackupSettings> read(Path directory) {
         Path settings = directory.resolve(BackupSettings.IN_BACKUP);

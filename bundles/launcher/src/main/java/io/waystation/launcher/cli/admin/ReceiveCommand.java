@@ -33,7 +33,10 @@ import java.util.concurrent.TimeUnit;
         })
 public final class ReceiveCommand extends ClusterCommand {
 
-    /** The consumer group used to read without {@code --group}. It never commits offsets. */
+    /**
+     * The consumer group that the command uses when {@code --group} is not given. No offsets are
+     * committed for this group.
+     */
     private static final String BROWSE_GROUP = "waystation-receive";
 
     private static final int PULL_MAX = 64;
@@ -83,7 +86,10 @@ public final class ReceiveCommand extends ClusterCommand {
             description = "How long to wait for new messages (${DEFAULT-VALUE}).")
     private int waitSeconds;
 
-    /** The start position. The constants are lower case to match the command line. */
+    /**
+     * The position in each queue at which reading starts. The constants are lower case to match the
+     * command line.
+     */
     private enum Start {
         earliest,
         latest

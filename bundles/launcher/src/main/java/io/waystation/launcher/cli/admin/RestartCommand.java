@@ -62,8 +62,8 @@ final class RestartCommand extends ConsoleCommand {
     }
 
     /**
-     * Signs in again, because restarting the node that serves the API ends its sessions. Returns
-     * the old client if the node is still down.
+     * Signs in to the API again, because sessions do not survive a restart of the node that serves
+     * the API. Returns the old client if that node is still down.
      */
     private ApiClient reconnect(ApiClient client) {
         try {

@@ -81,8 +81,8 @@ public final class SendCommand extends ClusterCommand {
 
     @Override
     public void run(Waystation client) throws IOException {
-        // Give each attempt half of the timeout. Shorter attempts would cause more retries, which
-        // can store duplicates.
+        // Give each send attempt half of the command's timeout. Shorter attempts would cause more
+        // retries, which can store duplicate messages.
         ProducerOptions options =
                 ProducerOptions.group(group)
                         .messageBytesMax(MessageLimits.BODY_BYTES_MAX)
@@ -101,7 +101,8 @@ public final class SendCommand extends ClusterCommand {
     }
 
     private void sendLines(Producer producer, Table table) throws IOException {
-        // Latin-1 maps each byte to one character and back, whatever the real encoding is.
+        // Read standard input as Latin-1, which maps each byte to one character and back. The bytes
+        // are therefore sent unchanged, whatever their real encoding is.
         BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
         Queue<CompletableFuture<SendReceipt>> inFlight = new ArrayDeque<>();

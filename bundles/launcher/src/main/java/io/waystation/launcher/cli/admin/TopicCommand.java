@@ -222,7 +222,8 @@ public final class TopicCommand extends CommandGroup {
 
         @Override
         public void run(Waystation client) {
-            // This call fails for an unknown topic, which would otherwise be reported as deleted.
+            // Request the statistics only to check that the topic exists. An unknown topic would
+            // otherwise be reported as deleted.
             client.admin().topicStats(topic);
             client.admin().deleteTopic(topic);
             print(new Table("deleted").row(topic));

@@ -24,8 +24,8 @@ import java.util.concurrent.Callable;
 public final class SetupCodeCommand implements Callable<Integer> {
 
     /**
-     * Name of the setup code file, which the console creates in the data directory. Only the node's
-     * OS user can read it.
+     * The name of the file with the setup code, which is needed to create the first console user.
+     * The console writes the file to the data directory, and only the node's OS user can read it.
      */
     public static final String FILE_NAME = "setup-code";
 

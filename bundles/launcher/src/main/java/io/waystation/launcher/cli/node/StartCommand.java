@@ -39,8 +39,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class StartCommand implements Callable<Integer> {
 
     /**
-     * Used to run the node in its own session, so that Ctrl-C or closing the terminal does not stop
-     * it.
+     * The {@code setsid} program, which runs the node in its own process session so that Ctrl-C or
+     * closing the terminal does not stop it.
      */
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 

@@ -63,7 +63,8 @@ final class SupportBundle {
     }
 
     void write() throws IOException {
-        // Read the settings first, because they yield the secrets to redact from the other entries.
+        // Read the settings file first, because it supplies the secret values that must be redacted
+        // from the other files of the support bundle.
         add("etc/" + Home.SETTINGS_FILE, this::settings);
         add("system.txt", this::system);
         for (String file : FILES) {

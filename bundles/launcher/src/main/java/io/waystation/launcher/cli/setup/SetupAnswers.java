@@ -25,7 +25,7 @@ record SetupAnswers(Map<String, String> values) {
     static final String ADMIN_PASSWORD = "admin.password";
     static final String INVITATION = "invitation";
 
-    /** Maps each node-related key to its field in the API request. */
+    /** Maps each setup key that configures the node to the name of its field in the API request. */
     private static final Map<String, String> FIELDS =
             Map.of(
                     "node.id",
@@ -45,9 +45,10 @@ record SetupAnswers(Map<String, String> values) {
                     .toList();
 
     /**
-     * Merges both sources. Entries in {@code written} override the environment.
+     * Merges the answers from the setup file ({@code written}) with those from environment
+     * variables. The file takes precedence.
      *
-     * @throws ConfigurationException listing all validation errors
+     * @throws ConfigurationException if any answer is invalid; it lists all errors
      */
     static SetupAnswers of(SettingsFile.Content written, Map<String, String> environment) {
         List<String> problems = new ArrayList<>(written.problems());
@@ -122,7 +123,7 @@ record SetupAnswers(Map<String, String> values) {
         return request;
     }
 
-    /** Omits the values, some of which are secrets. */
+    /** Lists only the keys, because some of the values are secrets. */
     @Override
     public String toString() {
         return "SetupAnswers" + values.keySet();

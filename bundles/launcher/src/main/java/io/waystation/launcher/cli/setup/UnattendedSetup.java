@@ -148,8 +148,8 @@ final class UnattendedSetup {
     }
 
     /**
-     * Waits until the node sees a controller leader. Readiness is not enough, because a node
-     * without replicas is ready even if it cannot reach the cluster.
+     * Waits until the node reports a controller leader. Waiting for the node to be ready is not
+     * enough, because a node without replicas becomes ready even if it cannot reach the cluster.
      */
     private void awaitCluster(ApiClient client) {
         long startNs = System.nanoTime();
@@ -174,8 +174,9 @@ final class UnattendedSetup {
     /**
      * Waits until the node is ready.
      *
-     * @param previous the state file's modification time before a restart, or null. A restart keeps
-     *     the process id, so only this time distinguishes the new run.
+     * @param previous the modification time of the node's state file before a restart, or null if
+     *     there was no restart. A restart keeps the process id, so only a changed modification time
+     *     shows that the restarted node wrote the file.
      */
     private NodeState awaitReady(@Nullable FileTime previous) throws IOException {
         long startNs = System.nanoTime();

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A topology change whose API route previews on GET and applies on POST. */
+/**
+ * Base class of commands that change the cluster topology. Each uses one API path: GET previews the
+ * change, and POST applies it.
+ */
 abstract class PlannedCommand extends ConsoleCommand {
     @Option(
             names = "--dry-run",

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 
 import java.util.stream.Collectors;
 
-/** Prints the topology. */
+/** The command that prints the cluster topology. */
 @Command(name = "topology", description = "Shows the nodes, broker groups and name servers.")
 public final class TopologyCommand extends ConsoleCommand {
     @Override

@@ -42,8 +42,9 @@ final class OrderProcessor implements AutoCloseable {
     }
 
     /**
-     * Processes an order or runs recovery. The arguments are the URL, the directory, and then
-     * either "recover" or a queue name and the XA call at which the JVM halts.
+     * Processes an order or runs transaction recovery. The first two arguments are the connection
+     * URL and the data directory. They are followed either by "recover", or by a queue name and the
+     * name of the XA call at which the JVM halts.
      */
     public static void main(String[] arguments) throws Exception {
         try (OrderProcessor processor = new OrderProcessor(arguments[0], Path.of(arguments[1]))) {

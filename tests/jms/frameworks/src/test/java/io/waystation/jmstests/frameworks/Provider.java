@@ -9,13 +9,14 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
 /**
- * Looks up the provider through JNDI, because its Jakarta classes exist only after the jar is
- * packaged.
+ * Looks up Waystation's JMS connection factory through JNDI. The tests cannot reference the
+ * provider's Jakarta classes directly, because those exist only after the jar is packaged.
  */
 final class Provider {
     private Provider() {}
 
-    @SuppressWarnings("BanJNDI") // The lookup is in memory, not remote.
+    @SuppressWarnings("BanJNDI") // The JNDI lookup is safe, because it is in memory and contacts no
+    // remote server.
     static ConnectionFactory factory(String url) {
         Properties environment = new Properties();
         environment.setProperty(
