@@ -20,12 +20,14 @@ public record Action(
         return new Action(name, least, Optional.empty(), false);
     }
 
-    /** Returns this action with a preview that requires the given role. */
+    /**
+     * Returns a copy of this action that supports a preview, for which the given role is required.
+     */
     public Action previewedBy(Role role) {
         return new Action(name, least, Optional.of(role), isAllowedForLocalUser);
     }
 
-    /** Returns this action, permitted to the node's operating-system user too. */
+    /** Returns a copy of this action that the node's operating-system user may also run. */
     public Action allowedForLocalUser() {
         return new Action(name, least, leastToPreview, true);
     }

@@ -6,7 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Binds an {@link Endpoint} parameter to the whole body: a record, a map, or raw {@code byte[]}.
+ * Binds an {@link Endpoint} parameter to the whole HTTP request body. The parameter's type must be
+ * a record, a map or {@code byte[]}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)

@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The value of an {@link Endpoint} parameter that a request omits or sets to null. */
+/**
+ * Specifies the default value of an {@link Endpoint} parameter. It applies if a request omits the
+ * parameter or sets it to null.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)
 public @interface Default {

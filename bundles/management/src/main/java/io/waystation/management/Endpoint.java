@@ -19,13 +19,16 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Endpoint {
 
-    /** The method and the path below {@code /api/v1}, such as {@code "GET /topics/{name}"}. */
+    /**
+     * The HTTP method and the path relative to {@code /api/v1}, such as {@code "GET
+     * /topics/{name}"}.
+     */
     String route();
 
     /** The name of the {@link Action} that the method runs or previews. */
     String action();
 
-    /** One sentence for the API reference. */
+    /** A one-sentence description of the endpoint, shown in the API reference. */
     String summary();
 
     /**

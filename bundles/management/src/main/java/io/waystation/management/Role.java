@@ -9,7 +9,10 @@ public enum Role {
     VIEWER,
     /** Operates the cluster: manages topics, consumer groups and messages. */
     OPERATOR,
-    /** Also manages accounts, permissions and the code that the nodes run. */
+    /**
+     * Has the operator's permissions, and also manages accounts, permissions and the code that the
+     * nodes run.
+     */
     ADMINISTRATOR;
 
     public boolean includes(Role required) {

@@ -10,8 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file outside the data directory that exists while access control is on. Its directory may be
- * read-only, so failures are only logged. Not thread-safe.
+ * A marker file that records that access control is on. It is kept outside the data directory, so
+ * that it survives the loss of that directory. Its location may be read-only, so a failure to
+ * update it is only logged. Not thread-safe.
  */
 record AccessMarker(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(AccessMarker.class);

@@ -78,7 +78,9 @@ public record ClientUser(
                 });
     }
 
-    /** Converts permissions to the form that brokers evaluate. */
+    /**
+     * Converts a map of permission names to the {@link Permissions} object that brokers evaluate.
+     */
     static Permissions permissions(Map<String, String> byName) {
         return new Permissions(
                 byName.entrySet().stream()

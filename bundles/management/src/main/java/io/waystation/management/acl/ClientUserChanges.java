@@ -35,9 +35,9 @@ final class ClientUserChanges {
     }
 
     /**
-     * Returns the updates, extended to create the internal user with which nodes call brokers if
-     * that user does not exist yet. The nodes need these credentials before access control can be
-     * enabled.
+     * Returns the given updates, plus the creation of the internal node user if it does not exist
+     * yet. Nodes authenticate to brokers as that user, so it must exist before access control can
+     * be enabled.
      */
     static Map<String, String> withNode(Map<String, String> stored, Map<String, String> changes) {
         if (StoredClientUsers.find(stored, StoredClientUsers.NODE).isPresent()) {

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Manages client users, their keys and their permissions on behalf of one operator. Changes take
- * effect on every connected node before they are confirmed. Thread-safe.
+ * Manages client users, their keys and their permissions on behalf of one operator. A change takes
+ * effect on every connected node before the method that makes it returns. Thread-safe.
  */
 public final class ClientUsers {
 

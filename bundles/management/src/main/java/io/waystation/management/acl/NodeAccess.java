@@ -144,8 +144,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             boolean isStandalone,
             Function<MetadataListener, Subscription> controller,
             Runnable startManagement) {
-        // In a cluster, a spooled audit entry starts the management service, because only that
-        // service replicates audit records to other nodes.
+        // In a cluster, start the management service when an audit entry has been spooled to a
+        // file. Only that service replicates audit records to other nodes.
         audit =
                 new ClientAudit(
                         data, InstantSource.system(), isStandalone ? () -> {} : startManagement);
@@ -235,18 +235,20 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private void refreshStandalone() {
         if (lockout.isPresent()) {
-            // Start the management service to recover the missing users. It holds the authoritative
-            // copy, but starts only on demand.
+            // The client users are missing, so all clients are refused. Start the management
+            // service to recover the users: it holds the authoritative copy, but starts only on
+            // demand.
             startManagement.run();
         }
         refresh();
     }
 
     /**
-     * Reloads the rules from the authoritative copy and persists them if they have changed.
+     * Reloads the access rules from the authoritative copy, and writes them to the cache file if
+     * they have changed.
      *
-     * @throws ManagementException FAILED if the controller has no leader or the file cannot be
-     *     written
+     * @throws ManagementException FAILED if the controller has no leader or the cache file cannot
+     *     be written
      */
     public void refresh() {
         if (isRestoring(data)) {
@@ -277,8 +279,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private synchronized void apply(KeyValues shared) {
         Map<String, String> now = StoredClientUsers.of(shared.values());
-        // Keep the cached rules while the shared store is at revision 0: a formerly standalone node
-        // has not imported its users into the cluster yet.
+        // Keep the cached rules while the shared store is still empty (revision 0). This happens
+        // until a formerly standalone node has imported its users into the new cluster.
         if (shared.revision() > 0 && !now.equals(cached)) {
             rules = use(now);
             cached = now;

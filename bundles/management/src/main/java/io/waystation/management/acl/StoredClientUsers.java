@@ -140,9 +140,10 @@ final class StoredClientUsers {
     }
 
     /**
-     * Returns the updates that store the text, split into as many values as needed.
+     * Returns the key-value updates that store a user's encoded text. A long text is split across
+     * several entries.
      *
-     * @throws IllegalArgumentException if the text is too long
+     * @throws IllegalArgumentException if the text needs more than the maximum number of entries
      */
     private static Map<String, String> write(String accessKey, String text) {
         if (text.length() > PARTS_MAX * PART_CHARS) {

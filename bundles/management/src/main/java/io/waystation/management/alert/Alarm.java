@@ -6,10 +6,11 @@ import io.waystation.spi.alarm.ReplicaAlarm;
  * A condition in the cluster that needs an operator's attention.
  *
  * @param of the affected node, group or replica; a replica is written {@code group@node}
- * @param value the measured value in percent, bytes, messages, hours or days; 0 if the kind has
- *     none
+ * @param value the measured value, in a unit that depends on the kind: percent, bytes, messages,
+ *     seconds, hours or days; 0 if the kind has no value
  * @param sinceMs when this node first observed the condition, in epoch milliseconds
- * @param subject distinguishes the alarms of one kind that a replica raises; otherwise empty
+ * @param subject distinguishes between several alarms of the same kind from one source; empty if
+ *     the console detected the alarm
  * @param detail the description in English; empty unless a node or a replica raised the alarm
  */
 public record Alarm(Kind kind, String of, long value, long sinceMs, String subject, String detail) {
@@ -51,20 +52,29 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         NO_CONTROLLER,
         /** A broker group has no master and accepts no messages. */
         NO_MASTER,
-        /** A node's disk has made no progress. The alarm's value is the duration in seconds. */
+        /**
+         * I/O on a node's disk has stalled. The alarm's value is the duration of the stall in
+         * seconds.
+         */
         DISK_STALLED,
         /** No replica on a node responds. */
         NODE_SILENT,
-        /** A replica is not in sync, or far behind. */
+        /** A replica is out of sync, or lags far behind its master. */
         REPLICA_BEHIND,
         /**
          * A replica's committed log differs from that of the rest of its group. The alarm's subject
          * is the replica's node.
          */
         REPLICA_DIVERGED,
-        /** A replica has raised an alarm whose kind is not listed here; the subject names it. */
+        /**
+         * A replica has raised an alarm whose kind has no constant in this enum. The alarm's
+         * subject starts with the name of that kind.
+         */
         REPLICA,
-        /** A node has raised an alarm whose kind is not listed here; the subject names it. */
+        /**
+         * A node has raised an alarm whose kind has no constant in this enum. The alarm's subject
+         * starts with the name of that kind.
+         */
         NODE,
         /** A plugin on a node has raised an alarm; the subject names the plugin. */
         PLUGIN,
@@ -73,14 +83,17 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
          * master, it refuses sends.
          */
         DISK_FULL,
-        /** Unread messages were deleted within the last hour. */
+        /** Messages that had not been consumed yet were deleted within the last hour. */
         UNREAD_DELETED,
         /**
-         * The master's disk is short of space, but unread messages or another feature prevent old
-         * data from being deleted.
+         * The master's disk is low on space, but old data cannot be deleted. Either it contains
+         * unread messages, or another feature still needs it.
          */
         DISK_PRESSURE,
-        /** Unread messages are close to the age or size limit. */
+        /**
+         * Unread messages will soon be deleted, because they are close to the retention age or size
+         * limit.
+         */
         UNREAD_EXPIRING,
         /** Time-based retention is paused after a clock jump or long downtime. */
         RETENTION_PAUSED,
@@ -90,7 +103,7 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         BACKLOG,
         /** The last backup of a broker group failed. */
         BACKUP_FAILED,
-        /** The last good backup of a broker group is too old, or there is none. */
+        /** The last successful backup of a broker group is too old, or there is none. */
         BACKUP_OLD,
         /** A node's certificate expires within a week, or has expired. */
         CERTIFICATE_URGENT,

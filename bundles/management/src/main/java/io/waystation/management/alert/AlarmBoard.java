@@ -61,12 +61,12 @@ public final class AlarmBoard {
         replicaAlarms = next;
     }
 
-    /** Replaces the alarms that plugins have raised, which are given by node. */
+    /** Replaces the stored plugin alarms with the given ones, which are keyed by node. */
     public synchronized void collectPlugins(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
         pluginAlarms = updated(pluginAlarms, nowMs, byNode);
     }
 
-    /** Replaces the alarms that nodes have raised, which are given by node. */
+    /** Replaces the stored node alarms with the given ones, which are keyed by node. */
     public synchronized void collectNodes(long nowMs, Map<String, List<ReplicaAlarm>> byNode) {
         nodeAlarms = updated(nodeAlarms, nowMs, byNode);
     }

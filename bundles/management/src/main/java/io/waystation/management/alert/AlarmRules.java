@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
 /**
  * The thresholds and rules that derive alarms from the cluster's state.
  *
- * @param diskPercent the disk usage threshold. Disk-based retention starts deleting at a lower
- *     usage than the default threshold. The default is therefore reached only if that retention is
- *     off or other files fill the disk
- * @param lagBytes the replica lag threshold
- * @param backlogMessages the consumer group backlog threshold
+ * @param diskPercent the disk usage at which an alarm is raised. The default is higher than the
+ *     usage at which disk-based retention starts deleting messages. It is therefore reached only if
+ *     that retention is off or other files fill the disk
+ * @param lagBytes the replica lag at which an alarm is raised
+ * @param backlogMessages the consumer group backlog at which an alarm is raised
  */
 public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) {
 
@@ -83,8 +83,8 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
             }
         }
         unreachable.removeAll(reachable);
-        // Drop the empty node name. It stands for an unreachable replica whose node is unknown
-        // because there is no controller.
+        // Remove the empty node name. It is a placeholder for the node of an unreachable replica,
+        // which cannot be identified without a controller.
         unreachable.remove("");
         return unreachable;
     }

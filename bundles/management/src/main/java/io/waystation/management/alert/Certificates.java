@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The earliest certificate expiry of each node, shared by all consoles. Stateless. */
+/**
+ * Tracks the earliest certificate expiry of each node in the shared key-value store, and derives
+ * alarms from it. Stateless.
+ */
 public final class Certificates {
 
     private static final String KEY = "certificate.";

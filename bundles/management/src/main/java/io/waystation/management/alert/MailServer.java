@@ -31,7 +31,9 @@ import java.util.stream.Collectors;
  *
  * @param uri the server's address, with the scheme {@code smtp} or {@code smtps}
  * @param user the login name; empty if the server requires no authentication
- * @param trust see {@link RelayTrust#of}; empty to use the Java runtime's certificate authorities
+ * @param trust the SHA-256 fingerprint of the server's certificate or the path of a PEM file with
+ *     trusted certificates (see {@link RelayTrust#of}); empty to use the Java runtime's certificate
+ *     authorities
  */
 record MailServer(URI uri, String user, String password, String from, String to, String trust)
         implements AlarmReceiver {
@@ -131,8 +133,8 @@ record MailServer(URI uri, String user, String password, String from, String to,
             options.put(prefix + ".ssl.socketFactory", relay.sockets());
             options.put(
                     prefix + ".ssl.checkserveridentity", Boolean.toString(relay.checksHostName()));
-            // Enforce the configured trust: never fall back to plain text or to the default
-            // certificate authorities.
+            // Require TLS with the configured trusted certificates. Never fall back to plain text
+            // or to the default certificate authorities.
             options.put(prefix + ".starttls.required", "true");
             options.put(prefix + ".socketFactory.fallback", "false");
         }

@@ -52,13 +52,13 @@ public final class NodeAlarms {
         calls.serve(CALL, _ -> new Response(local()));
     }
 
-    /** Includes a source from now on. */
+    /** Registers an alarm source. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addSource(NodeAlarmSource source) {
         sources.add(source);
     }
 
-    /** Stops polling a source. */
+    /** Unregisters an alarm source, so that it is no longer polled. */
     public void removeSource(NodeAlarmSource source) {
         sources.remove(source);
     }
@@ -91,8 +91,8 @@ public final class NodeAlarms {
     }
 
     /**
-     * Returns the alarms of all nodes that respond, by node. Blocks for five seconds at most.
-     * Unreachable nodes are detected elsewhere.
+     * Returns the alarms of all nodes that respond, by node. Blocks for five seconds at most. An
+     * unreachable node is omitted, because a separate check raises the alarm for it.
      */
     public Map<String, List<ReplicaAlarm>> ofCluster() {
         Map<String, List<ReplicaAlarm>> byNode = new ConcurrentSkipListMap<>();

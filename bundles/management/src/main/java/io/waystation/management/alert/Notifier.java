@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * Sends a notification when an alarm is raised or cleared. Among the nodes that can reach each
- * other, only one sends. A failed notification is retried at the next check if it still applies.
- * Called from one thread; does not block.
+ * other, only one sends notifications. A failed notification is retried at the next alarm check,
+ * unless it is obsolete by then. Called from one thread; does not block.
  */
 public final class Notifier {
 
@@ -41,8 +41,8 @@ public final class Notifier {
      * Creates a notifier for one type of receiver.
      *
      * @param receiver supplies the currently configured receiver
-     * @param isSender whether this node sends the notifications; the other nodes assume that they
-     *     were sent
+     * @param isSender whether this node is the one that sends notifications. If it is not, the
+     *     notifier treats them as sent by another node
      */
     public Notifier(
             String node, Supplier<Optional<AlarmReceiver>> receiver, BooleanSupplier isSender) {

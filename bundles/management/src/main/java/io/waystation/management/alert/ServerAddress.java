@@ -33,8 +33,8 @@ final class ServerAddress {
     }
 
     /**
-     * Returns only the host, because the rest of a URL may be secret. Does not throw if the text is
-     * malformed.
+     * Returns the host of a URL, for display, because the rest of the URL may be secret. Does not
+     * throw if the text is malformed.
      */
     static String host(String text) {
         try {

@@ -12,10 +12,11 @@ import io.waystation.spi.settings.ValueType.Whole;
 import java.util.function.Consumer;
 
 /**
- * The settings that all consoles share. A constant's name is its stored key and its name in the
- * API.
+ * The settings that all consoles share. A constant's name is used both as the key in the store and
+ * as the setting's name in the API.
  */
-@SuppressWarnings("ImmutableEnumChecker") // Declarations and validators are immutable.
+@SuppressWarnings("ImmutableEnumChecker") // The enum's fields, a setting declaration and a
+// validator, are immutable.
 public enum Setting {
     DISK_PERCENT(new Whole(1, 100), 90, "Disk usage at which an alarm is raised."),
     LAG_MIB(
@@ -109,7 +110,7 @@ public enum Setting {
                         Scope.CONSOLE, name(), type, defaultText, description);
     }
 
-    /** Returns the type, default and description. */
+    /** Returns the declaration of this setting: its type, default value and description. */
     public io.waystation.spi.settings.Setting declaration() {
         return declaration;
     }

@@ -94,7 +94,8 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
                 bytes ->
                         body.write(
                                 bytes, 0, Math.min(bytes.length, RESPONSE_BYTES_MAX - body.size()));
-        // Alarms are rare, so no client and no threads are kept between them.
+        // Create an HTTP client for each request. Alarms are rare, so it is not worth keeping a
+        // client and its threads alive between them.
         HttpClient client = HttpClient.newHttpClient();
         try {
             // Apply the timeout to the whole exchange, because the request's own timeout does not
@@ -126,7 +127,10 @@ record WebHook(URI uri, WebHookFormat format, String secret) implements AlarmRec
         }
     }
 
-    /** Returns the format and host only, because the rest may be secret. */
+    /**
+     * Returns only the webhook's format and host, because the rest of its configuration may be
+     * secret.
+     */
     @Override
     public String toString() {
         return format + " at " + host();

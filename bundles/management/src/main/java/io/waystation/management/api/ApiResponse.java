@@ -7,13 +7,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 
-/** Receives the response to one request. */
+/** The destination to which the API writes the HTTP response for one request. */
 public interface ApiResponse {
 
     /**
-     * Starts the response and returns the stream for its body. A second call replaces the first.
+     * Starts the response and returns the stream for its body. A second call discards the response
+     * that the first call started.
      *
-     * @throws IOException if a part of the first response has already been sent
+     * @throws IOException if a part of the earlier response has already been sent
      */
     OutputStream begin(int status, Map<String, String> headers) throws IOException;
 
@@ -22,7 +23,7 @@ public interface ApiResponse {
         begin(status, Map.of("Content-Type", Json.MEDIA_TYPE)).write(Json.bytes(body));
     }
 
-    /** Sends an error with the status of its reason. */
+    /** Sends an error response, with the HTTP status that corresponds to the exception's reason. */
     default void error(ManagementException error) throws IOException {
         int status =
                 switch (error.reason()) {

@@ -49,7 +49,10 @@ record Binder(boolean isLenient) {
                 && !parameter.getAnnotatedType().isAnnotationPresent(Nullable.class);
     }
 
-    /** Rejects the fields that match no parameter, unless they may be ignored. */
+    /**
+     * Rejects request fields that match no parameter of the endpoint, except those that a lenient
+     * binder ignores.
+     */
     void checkUnknown(JsonNode object, List<Parameter> parameters) {
         List<String> known = parameters.stream().map(Parameter::getName).toList();
         object.fieldNames()

@@ -18,8 +18,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Serves {@code /api/v1}. Credentials travel in a header, never in a cookie, so another site cannot
- * make a browser send them. Thread-safe.
+ * Serves the HTTP API at {@code /api/v1}. Credentials are sent in a header, never in a cookie,
+ * which prevents cross-site request forgery. Thread-safe.
  */
 @Component(service = HttpApi.class, property = NodeCalls.HANDLER_PROPERTY)
 public final class HttpApi {
@@ -36,7 +36,7 @@ public final class HttpApi {
         forwarder = new Forwarder(management, calls);
     }
 
-    /** Returns the service behind this API. */
+    /** Returns the management service that this API exposes. */
     public Management management() {
         return management;
     }
@@ -83,8 +83,9 @@ public final class HttpApi {
             return;
         }
         Operator operator = authenticate(token, request.address());
-        // Only uploads use the result, but the check runs for every route because it also rejects a
-        // session that has ended.
+        // The permission is needed here only to select the larger body limit for uploads. It is
+        // checked for every route anyway, because the check also rejects a session that is no
+        // longer valid.
         boolean isAllowed = operator.may(Routes.action(route));
         byte[] body =
                 read(in, isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX);

@@ -37,7 +37,9 @@ public final class Json {
         }
     }
 
-    /** Parses a request. An empty body counts as an object without fields. */
+    /**
+     * Parses a request body as a JSON object. An empty body is treated as an object without fields.
+     */
     static JsonNode parseObject(byte[] body) {
         try {
             JsonNode root = MAPPER.readTree(body);

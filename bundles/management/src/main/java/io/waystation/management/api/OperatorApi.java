@@ -6,7 +6,7 @@ import io.waystation.management.metrics.Period;
 import io.waystation.management.metrics.Timeline;
 import io.waystation.management.service.Operator;
 
-/** The HTTP routes for the status and the caller's own account. */
+/** The HTTP routes for the cluster's status and for the caller's own account. */
 record OperatorApi(Operator operator) {
 
     record NodeDiagnostics(String threads, String metrics) {}

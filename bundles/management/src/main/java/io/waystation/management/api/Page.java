@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** The range of a list that a request selects. The default is the entire list. */
+/**
+ * The offset and limit with which a request pages through a list result. By default the entire list
+ * is returned.
+ */
 record Page(int offset, int limit) {
     static final List<String> PARAMETERS = List.of("offset", "limit");
     static final String TOTAL_HEADER = "X-Total-Count";

@@ -8,7 +8,7 @@ import io.waystation.management.service.Operator;
 
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP routes that need no role. */
+/** The HTTP routes that require no role, such as initial setup and sign-in. */
 record PublicApi(Management management, SessionTokens tokens, String token, String address) {
 
     record SignedIn(String token, Role role) {}

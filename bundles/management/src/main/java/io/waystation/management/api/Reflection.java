@@ -10,7 +10,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.stream.Stream;
 
-/** Reflective calls that throw the callee's own exception. */
+/**
+ * Helpers for reflective calls. They unwrap and rethrow the exception that the invoked code has
+ * thrown.
+ */
 final class Reflection {
     private Reflection() {}
 

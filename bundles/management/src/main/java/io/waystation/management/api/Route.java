@@ -77,7 +77,7 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
                 .toList();
     }
 
-    /** Returns the parameters that bind by name. */
+    /** Returns the method parameters that are bound by name to query parameters or body fields. */
     List<Parameter> fields() {
         return Stream.of(method.getParameters())
                 .skip(variables().size())
@@ -120,7 +120,10 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
                 && fields().stream().map(Parameter::getName).noneMatch(Page.PARAMETERS::contains);
     }
 
-    /** Binds a request, calls the method on the target, and sends its result. */
+    /**
+     * Binds a request to the endpoint method's parameters, invokes the method on {@code target},
+     * and sends its result as the response.
+     */
     void run(Object target, ApiRequest request, byte[] body, ApiResponse response)
             throws IOException {
         Object result = Reflection.invoke(method, target, arguments(request, body, response));

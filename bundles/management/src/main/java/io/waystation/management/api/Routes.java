@@ -36,8 +36,9 @@ import java.util.stream.Stream;
 final class Routes {
 
     /**
-     * The records that declare endpoints whose parameters or results differ from those of the
-     * feature's own methods. Each record component is a feature to which the endpoints delegate.
+     * The adapter records. An adapter declares endpoints whose parameters or results differ from
+     * those of a feature's own methods. Its record components are the features to which these
+     * endpoints delegate.
      */
     private static final List<Class<?>> ADAPTERS =
             List.of(
@@ -109,7 +110,10 @@ final class Routes {
                 ACTIONS.get(name), () -> "No feature declares the action " + name);
     }
 
-    /** Returns the object on which the route's method runs for a user. */
+    /**
+     * Returns the feature or adapter instance on which the route's method is invoked for the given
+     * user.
+     */
     static Object target(Route route, Operator operator) {
         return instance(route.method().getDeclaringClass(), operator);
     }

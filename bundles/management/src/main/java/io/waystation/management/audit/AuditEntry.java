@@ -12,8 +12,8 @@ public record AuditEntry(
         String result) {
 
     /**
-     * Maximum length of a field. Longer values are truncated, because the log limits only its
-     * number of records.
+     * Maximum length of a field; longer values are truncated. The audit log limits only the number
+     * of records, so this limit is needed to bound its size.
      */
     private static final int CHARS_MAX = 4_000;
 

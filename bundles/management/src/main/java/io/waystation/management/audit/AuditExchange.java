@@ -29,14 +29,14 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
     private static final String CHANNEL = "audit";
 
     /**
-     * Records per message. With maximum-length fields at three bytes per character, a page takes 8
-     * MiB.
+     * Maximum number of audit records per message. In the worst case (maximum-length fields, three
+     * bytes per character) such a message takes 8 MiB.
      */
     private static final int PAGE = 100;
 
     /**
      * Maximum number of queued incoming messages. Further ones are dropped, which is safe because
-     * offers are repeated.
+     * each node periodically advertises its log again.
      */
     private static final int QUEUED_MAX = 16;
 
@@ -50,12 +50,13 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * An offer of, or a request for, audit records.
+     * A message of the audit log exchange. It is either an offer, which advertises the sender's
+     * log, or a request for records.
      *
-     * @param number in an offer, the number of the log's last record; in a request, that of the
-     *     first record requested
+     * @param number in an offer, the sequence number of the log's last record; in a request, the
+     *     sequence number of the first requested record
      * @param isWanted whether the message is a request
-     * @param records the requested records; empty unless the offer responds to a request
+     * @param records the requested records if this offer responds to a request; otherwise empty
      */
     record Message(String log, long number, boolean isWanted, List<AuditRecord> records) {}
 
@@ -144,7 +145,8 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
 
     @Override
     public void disconnected(NodeId peer) {
-        // No state is kept per peer. After reconnecting, it requests the records that it lacks.
+        // There is no per-peer state to clear. After reconnecting, the peer requests the records
+        // that it lacks.
     }
 
     /** Closes the channel and discards the messages that are still queued. */

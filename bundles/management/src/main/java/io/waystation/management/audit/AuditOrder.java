@@ -3,7 +3,10 @@ package io.waystation.management.audit;
 /** The sort order of audit records. Records with equal values are ordered by time. Immutable. */
 public record AuditOrder(Field field, boolean ascending) {
 
-    /** The default order, and the only one that is certain to use an index. */
+    /**
+     * The default sort order. It is the only one for which the query is guaranteed to use a
+     * database index.
+     */
     public static final AuditOrder NEWEST_FIRST = new AuditOrder(Field.TIME, false);
 
     /** The fields by which records can be sorted. */

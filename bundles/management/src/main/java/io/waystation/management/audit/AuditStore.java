@@ -58,8 +58,8 @@ public final class AuditStore {
     record Start(long number, String previousHash) {}
 
     /**
-     * A paging cursor over all logs, newest first. The page starts after the record that it
-     * identifies.
+     * A cursor for paging through the records of all audit logs, newest first. It identifies a
+     * record, and the page starts after that record.
      */
     record Cursor(long atMs, String log, long number) {
         static final Cursor NEWEST = upTo(Long.MAX_VALUE);
@@ -165,7 +165,7 @@ public final class AuditStore {
 
     /** Returns the names of all stored logs. */
     List<String> logs() {
-        // Seek from one name to the next through the index, to avoid scanning a million records.
+        // Find each next log name with an index lookup, to avoid scanning up to a million records.
         List<String> logs = new ArrayList<>();
         Optional<String> next = logAfter("");
         while (next.isPresent()) {

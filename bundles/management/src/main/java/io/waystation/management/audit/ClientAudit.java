@@ -30,8 +30,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Passes the brokers' audit entries to the audit store without blocking the brokers. The store
- * opens late, or only on demand, so until then the entries are spooled to a file. Thread-safe.
+ * Passes the brokers' audit entries to the audit store without blocking the brokers. The store may
+ * open long after the brokers have started, or only on demand. Until it is open, entries are
+ * spooled to a file. Thread-safe.
  *
  * <p>Entries that exceed the queue, spool or rate limit are dropped. The number of dropped entries
  * is written to the audit log instead.
@@ -70,10 +71,10 @@ public final class ClientAudit implements AutoCloseable {
     private int errors;
 
     /**
-     * Creates the queue.
+     * Creates the queue for the brokers' audit entries.
      *
-     * @param openStore opens the audit store, which then calls {@link #attach}; invoked a minute
-     *     after the first entry is spooled
+     * @param openStore triggers the opening of the audit store, which leads to a call of {@link
+     *     #attach}; invoked a minute after the first entry is spooled
      */
     public ClientAudit(Path dataDirectory, InstantSource clock, Runnable openStore) {
         spool = dataDirectory.resolve("client-audit.jsonl");
@@ -108,8 +109,8 @@ public final class ClientAudit implements AutoCloseable {
     }
 
     /**
-     * Rate-limits failed requests, so that an unauthorized client cannot push older records out of
-     * the log.
+     * Rate-limits the audit entries for failed requests, so that an unauthorized client cannot push
+     * older records out of the audit log.
      */
     private synchronized boolean admitError() {
         long minute = TimeUnit.MILLISECONDS.toMinutes(clock.millis());
@@ -120,13 +121,16 @@ public final class ClientAudit implements AutoCloseable {
         return ++errors <= ERRORS_PER_MINUTE_MAX;
     }
 
-    /** Moves the spooled entries to the store, and writes later ones there. */
+    /**
+     * Moves the spooled entries to the given audit store, and writes subsequent entries directly to
+     * it.
+     */
     public void attach(AuditStore opened) {
         store = opened;
         writer.execute(this::flush);
     }
 
-    /** Switches back to the spool file. Called before the store closes. */
+    /** Resumes spooling audit entries to the file. Called before the audit store closes. */
     public void detach() {
         store = null;
     }

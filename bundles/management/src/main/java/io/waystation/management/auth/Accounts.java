@@ -36,8 +36,8 @@ public final class Accounts {
     private final InstantSource clock;
 
     /**
-     * The hash that is checked for an unknown name, so that response times do not reveal which
-     * accounts exist.
+     * A dummy password hash. Sign-ins with an unknown user name are checked against it, so that
+     * response times do not reveal which accounts exist.
      */
     private final String decoyHash;
 
@@ -69,8 +69,8 @@ public final class Accounts {
     }
 
     /**
-     * Returns the value of a shared store entry. If the entry is an account, its failure count and
-     * lockout are cleared in the result.
+     * Clears the failed sign-in count and the lockout in the stored value of an account. The value
+     * of any other key-value entry is returned unchanged.
      */
     public static String withoutLockout(String key, String value) {
         return key.startsWith(KEY) ? Account.of(key, value).afterFailure(0, 0).text() : value;
@@ -151,8 +151,8 @@ public final class Accounts {
             updateFailures(name, this::afterFailure);
             throw wrongCredentials();
         }
-        // Check the lock again, because concurrent failures may have locked the account during
-        // hashing.
+        // Check the lockout again, because concurrent failed sign-ins may have locked the account
+        // while the password was being hashed.
         return updateFailures(
                 name,
                 now -> {

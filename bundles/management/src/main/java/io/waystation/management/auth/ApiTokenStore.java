@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The cluster's API tokens. The key is the SHA-256 of the secret, which is not stored; the value is
- * name, role, creator and time, separated by spaces. Thread-safe.
+ * Stores the cluster's API tokens in the shared key-value store. An entry's key contains the
+ * SHA-256 hash of the token's secret; the secret itself is not stored. Its value holds the token's
+ * name, role, creator and creation time, separated by spaces. Thread-safe.
  */
 public record ApiTokenStore(KeyValueCache store) {
     private static final int TOKENS_MAX = 50;

@@ -20,8 +20,8 @@ import javax.crypto.spec.PBEKeySpec;
 public final class Passwords {
 
     /**
-     * The minimum iteration count that OWASP's password storage guidance recommends for this
-     * function.
+     * The PBKDF2 iteration count. It is the minimum that OWASP's password storage guidance
+     * recommends for PBKDF2-HMAC-SHA-256.
      */
     public static final int ROUNDS = 600_000;
 

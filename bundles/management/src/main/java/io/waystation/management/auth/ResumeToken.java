@@ -38,10 +38,10 @@ public final class ResumeToken {
     private @Nullable Ticket ticket;
 
     /**
-     * The stored token.
+     * The persisted form of a resume token.
      *
-     * @param secrets the account's secrets version and password hash, which distinguish it from an
-     *     account of the same name in another cluster
+     * @param secrets the account's credentials version and password hash, which distinguish it from
+     *     an account of the same name in another cluster
      */
     private record Ticket(String secret, String name, String secrets, long untilMs) {
 

@@ -109,8 +109,8 @@ public final class Session {
     }
 
     /**
-     * Returns the account's secrets version at sign-in. The session ends when the account's version
-     * changes.
+     * Returns the version that the account's credentials had at sign-in. The session becomes
+     * invalid when that version changes.
      */
     long secretsVersion() {
         return secretsVersion;

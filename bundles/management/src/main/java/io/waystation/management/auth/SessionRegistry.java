@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Tracks the active sessions. A session expires after 30 idle minutes. Beyond {@value
- * #SESSIONS_MAX} sessions, the least recently used one is ended. Thread-safe.
+ * Tracks the active sessions. A session expires after 30 idle minutes. If there are more than
+ * {@value #SESSIONS_MAX} sessions, the least recently used one is evicted. Thread-safe.
  */
 public final class SessionRegistry {
 

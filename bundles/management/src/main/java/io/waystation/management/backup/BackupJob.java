@@ -30,7 +30,7 @@ final class BackupJob {
     private final Path directory;
     private final @Nullable Path base;
 
-    // The following fields are confined to the thread that writes the groups.
+    // The following fields are confined to the thread that writes the backup.
     private final List<String> warnings = new ArrayList<>();
     private int written;
 
@@ -80,7 +80,10 @@ final class BackupJob {
         }
     }
 
-    /** Writes a group. Call it once for each group, in order, also after one has failed. */
+    /**
+     * Writes the backup of one broker group. Call it once for each group, in order, even if an
+     * earlier group has failed.
+     */
     Written write(GroupName group, BackupProgress progress) {
         try {
             Written result = writeGroup(group, progress);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Reports backups inside the data directory, which would be lost with it. Thread-safe. */
+/**
+ * Raises an alarm if backups are stored inside the data directory, because they would be lost
+ * together with it. Thread-safe.
+ */
 final class BackupLocationAlarm implements NodeAlarmSource {
     static final String KIND = "BACKUP_IN_DATA";
 
@@ -24,12 +27,18 @@ final class BackupLocationAlarm implements NodeAlarmSource {
         this.data = data;
     }
 
-    /** Records the directory of the scheduled backups. Blocks on the disk. */
+    /**
+     * Checks the directory of the scheduled backups, and raises or clears the alarm for it.
+     * Performs blocking disk I/O.
+     */
     void setScheduled(Path directory) {
         scheduled = alarm(directory, "Set backup.directory to a directory on another disk.");
     }
 
-    /** Records the directory of the newest successful backup. Blocks on the disk. */
+    /**
+     * Checks the directory of the newest successful backup, and raises or clears the alarm for it.
+     * Performs blocking disk I/O.
+     */
     void setNewest(Path directory) {
         newest = alarm(directory, "Take a backup on another disk with 'waystation backup create'.");
     }
@@ -50,7 +59,7 @@ final class BackupLocationAlarm implements NodeAlarmSource {
                 : null;
     }
 
-    /** Follows the symbolic links in the part of the path that exists. */
+    /** Resolves symbolic links in the leading part of the path that already exists on disk. */
     private static Path resolved(Path path) {
         Path absolute = path.toAbsolutePath().normalize();
         for (Path known = absolute; known != null; known = known.getParent()) {

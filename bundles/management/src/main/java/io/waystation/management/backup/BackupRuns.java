@@ -52,12 +52,12 @@ public final class BackupRuns implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    /** The long-running part of a run, executed on the backup thread. */
+    /** The long-running part of a backup or verification, executed on the backup thread. */
     private interface Work {
         Result execute(BackupProgress progress);
     }
 
-    /** The user and address that started a run, for the audit log. */
+    /** The user who requested a backup operation and their client address, for the audit log. */
     record Requester(String who, String from) {}
 
     private record Result(BackupSummary backup, long messages, String warning) {
@@ -103,7 +103,10 @@ public final class BackupRuns implements AutoCloseable {
         return !list().stream().allMatch(BackupRun::isOver);
     }
 
-    /** Waits until the given runs have ended, and returns the first failure message, if any. */
+    /**
+     * Waits until the given backup or verification runs have finished, and returns the first
+     * failure message, if any.
+     */
     Optional<String> awaitFailure(List<BackupRun> started) throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         thread.execute(ended::countDown);
@@ -115,7 +118,10 @@ public final class BackupRuns implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns the first warning of the given finished runs, if any. */
+    /**
+     * Returns the first warning that any of the given finished backup runs has reported, if there
+     * is one.
+     */
     Optional<String> warning(List<BackupRun> started) {
         List<Long> ids = started.stream().map(BackupRun::id).toList();
         return list().stream()
@@ -270,8 +276,8 @@ public final class BackupRuns implements AutoCloseable {
             history.update(ended);
         }
 
-        // Do not record a backup that ended with a warning. It may lack recent data, so it must not
-        // clear a backup alarm.
+        // Do not record a backup that finished with a warning as the group's latest backup. It may
+        // lack recent data, so it must not clear a backup alarm.
         if (ended.kind() == Kind.BACKUP && ended.warning().isEmpty()) {
             LastBackups.recordResult(shared, ended.group(), isSuccess, clock.millis());
         }
@@ -283,7 +289,10 @@ public final class BackupRuns implements AutoCloseable {
         }
     }
 
-    /** Aborts the run in progress. The directory of an aborted backup is left empty. */
+    /**
+     * Aborts the backup or verification in progress. The directory of an aborted backup is left
+     * empty.
+     */
     @Override
     public void close() {
         isClosed = true;

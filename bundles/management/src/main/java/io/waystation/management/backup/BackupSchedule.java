@@ -37,7 +37,10 @@ public final class BackupSchedule {
      */
     private boolean isFullBackupDue;
 
-    /** Creates a schedule that keeps a number of backups in a directory. */
+    /**
+     * Creates a schedule that writes a backup to {@code directory} once per {@code interval}, and
+     * retains the newest {@code keep} backups.
+     */
     public BackupSchedule(
             BackupRuns runs,
             Path directory,

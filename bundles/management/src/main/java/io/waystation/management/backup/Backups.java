@@ -56,7 +56,7 @@ public final class Backups {
         this.data = data;
     }
 
-    /** Returns the latest 500 runs on this node, oldest first. */
+    /** Returns the latest 500 backup, verification and restore runs on this node, oldest first. */
     public List<BackupRun> list() {
         return context.read(SEE_BACKUPS, runs::list);
     }

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks each broker group's latest backups, on any node, in the shared key-value store. Stateless.
+ * Tracks when each broker group's last backup succeeded or failed, regardless of which node ran it.
+ * The times are kept in the shared key-value store. Stateless.
  */
 public final class LastBackups {
 

@@ -23,7 +23,8 @@ import java.util.function.BiConsumer;
 public record RestoreOrder(String group, String folder, long position, String who, String from) {
 
     /**
-     * The request file. The launcher reads it at startup and adds the reason if the restore fails.
+     * The name of the file that holds the restore request. The node's launcher reads it at startup,
+     * and adds the failure reason if the restore fails.
      */
     private static final String FILE = "restore";
 
@@ -43,7 +44,8 @@ public record RestoreOrder(String group, String folder, long position, String wh
     }
 
     /**
-     * Reports and deletes the result of a restore that the last start performed, if there is one.
+     * Reports the result of the restore that ran during the node's last start, if there was one,
+     * and deletes the result file.
      *
      * @param ended called once with the request and the failure reason, which is empty on success
      */

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.StringWriter;
 
-/** Lays out message bodies for reading. */
+/** Formats message bodies for display. */
 public final class BodyFormat {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -38,7 +38,7 @@ public final class BodyFormat {
         return out.toString();
     }
 
-    /** Separates the bytes of a hexadecimal string, 16 to a line. */
+    /** Formats a hexadecimal string as space-separated bytes, 16 per line. */
     public static String hexDump(String hex) {
         return hex.replaceAll("..", "$0 ").replaceAll("(.{47}) ", "$1\n");
     }

@@ -40,12 +40,18 @@ public final class BulkResend {
     /** The dead letters of a consumer group, and how many of them have not been resent. */
     public record DeadLetterCount(long total, long pending) {}
 
-    /** The number of copies that brokers acknowledged. */
+    /** The result of a bulk resend: the number of resent messages that brokers acknowledged. */
     public record ResendResult(long resent) {}
 
-    /** Observes a resend on the calling thread. */
+    /**
+     * A callback for the progress of a bulk resend. It is invoked on the thread that runs the
+     * resend.
+     */
     public interface Progress {
-        /** Reports the totals after a batch; returns false to stop. */
+        /**
+         * Receives the total numbers of scanned and resent messages after each batch. Returning
+         * false stops the resend.
+         */
         boolean update(long scanned, long resent);
     }
 

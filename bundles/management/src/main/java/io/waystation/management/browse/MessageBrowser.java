@@ -44,7 +44,10 @@ public final class MessageBrowser {
         }
     }
 
-    /** A queue and its contents; {@code lastStoredAtMs} is 0 if it is empty. */
+    /**
+     * The offset range and message count of one queue. {@code lastStoredAtMs} is the store time of
+     * its newest message, or 0 if it is empty.
+     */
     public record QueueState(
             String brokerGroup,
             int queue,
@@ -52,7 +55,10 @@ public final class MessageBrowser {
             long endOffset,
             long messages,
             long lastStoredAtMs) {
-        /** Returns the name that {@link MessageQuery#queue} expects. */
+        /**
+         * Returns the queue's name as {@code brokerGroup/queueId}, the format used by {@link
+         * MessageQuery#queue}.
+         */
         public String name() {
             return brokerGroup + "/" + queue;
         }
@@ -207,7 +213,9 @@ public final class MessageBrowser {
         return page(query, cursor.isEmpty() ? select(query).cursor() : cursor, limit);
     }
 
-    /** Converts the result of an index lookup to rows, newest first. */
+    /**
+     * Converts the messages that an index lookup has found to summaries for display, newest first.
+     */
     public List<MessageSummary> summarize(String topic, List<FoundMessage> messages) {
         Predicate<FoundMessage> isResent = resendMarks(topic);
         return context.read(
@@ -238,7 +246,10 @@ public final class MessageBrowser {
         return found.getFirst();
     }
 
-    /** Passes every match to {@code sink}, queue by queue in offset order. */
+    /**
+     * Passes every message that matches the selection to {@code sink}, queue by queue in offset
+     * order.
+     */
     public void export(Selection selection, Consumer<FoundMessage> sink) {
         QueueReader authorized =
                 (range, max) ->

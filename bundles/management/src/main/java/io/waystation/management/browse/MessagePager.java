@@ -12,12 +12,13 @@ import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
 /**
- * Merges queues by store time into one page. It buffers summaries only, so memory use does not grow
- * with the bodies of many queues.
+ * Builds one page of a message search by merging several queues in store time order. It buffers
+ * message summaries rather than bodies, so memory use stays low even with many queues.
  */
 final class MessagePager {
     /**
-     * A page ends early after this many messages or body characters, so that each call is bounded.
+     * Maximum number of messages scanned for one page; the next constant limits the scanned body
+     * characters. Reaching either limit ends the page early, which bounds the work per call.
      */
     static final int SCANNED_MAX = 20_000;
 
@@ -90,7 +91,10 @@ final class MessagePager {
                 query.matches(message));
     }
 
-    /** One queue in reading order. Its buffer is empty only when the queue is exhausted. */
+    /**
+     * A buffered reader for one queue, which returns messages in the query's order. Its buffer is
+     * empty only when the queue is exhausted.
+     */
     private final class Source {
         private final Deque<Entry> buffer = new ArrayDeque<>();
         private final int chunk;

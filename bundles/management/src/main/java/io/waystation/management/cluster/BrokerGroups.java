@@ -37,7 +37,8 @@ public final class BrokerGroups {
     public static final Action SEE_BROKER_GROUPS = Action.of("SEE_BROKER_GROUPS", Role.VIEWER);
 
     /**
-     * Timeout for a change to take effect. It exceeds the time of a handover to an in-sync replica.
+     * Timeout for a change to a broker group to take effect. It is longer than a handover to an
+     * in-sync replica takes.
      */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
@@ -168,8 +169,9 @@ public final class BrokerGroups {
     }
 
     /**
-     * Elects a master that may lack messages. The lost messages are quarantined when a missing
-     * replica returns. Waits up to ten seconds for a master.
+     * Performs an unclean election: elects a master that may lack committed messages. When an
+     * unreachable replica that has those messages returns, it moves them to its quarantine. Waits
+     * up to ten seconds for a master.
      *
      * @param node the node to elect; empty for the replica with the longest log
      * @return the group after the election
@@ -248,11 +250,13 @@ public final class BrokerGroups {
     }
 
     /**
-     * Removes a group's replica from a node. The replica hands over if it is the master and leaves
-     * the in-sync set; its node then closes it and moves its data aside.
+     * Removes a group's replica from a node. If the replica is the master, it first hands
+     * mastership over. It then leaves the in-sync set, and its node closes it and moves its data
+     * aside.
      *
      * @return the group without that member
-     * @throws ManagementException for the same reasons as {@link #addReplica}
+     * @throws ManagementException INVALID if a precondition fails; CONFLICT if the configuration
+     *     document was changed concurrently; FAILED on timeout
      */
     public BrokerGroup removeReplica(String group, String node) {
         return context.apply(
@@ -278,8 +282,8 @@ public final class BrokerGroups {
     }
 
     /**
-     * Polls until the target is master, because a group that elects its own master does not report
-     * the result of a handover.
+     * Polls until the handover's target node has become master. Polling is needed because a group
+     * that elects its own master does not report the result of a handover.
      */
     private BrokerGroup awaitMaster(HandOver ordered) {
         return await(

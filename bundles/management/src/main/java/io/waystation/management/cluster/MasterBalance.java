@@ -14,7 +14,10 @@ import java.util.Optional;
  */
 public final class MasterBalance {
 
-    /** The number of groups that each node is master of, including the handovers planned so far. */
+    /**
+     * The number of masters on each node, assuming that the handovers planned so far have been
+     * performed.
+     */
     private final Map<String, Integer> masterCounts = new HashMap<>();
 
     private final List<BrokerGroup> unmoved;

@@ -39,7 +39,10 @@ public final class Nodes {
 
     private static final String BROKER = "broker";
 
-    /** Timeout for a drain. It allows the controller two handover attempts per group. */
+    /**
+     * Timeout for moving all masters off a drained node. It leaves the controller time for two
+     * handover attempts per broker group.
+     */
     private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final ActionContext context;
@@ -100,11 +103,11 @@ public final class Nodes {
     }
 
     /**
-     * Hands over every group whose master is the node, one at a time, each to an in-sync replica.
-     * The node remains electable.
+     * Moves all masters off a node, one broker group at a time, each to an in-sync replica. The
+     * node remains eligible to become master again.
      *
-     * @param progress receives each result before the next handover starts; a failed handover
-     *     carries its reason as the {@code obstacle}
+     * @param progress receives the result of each handover before the next one starts; the {@code
+     *     obstacle} of a failed handover gives the reason
      * @throws ManagementException NOT_FOUND if there is no such node
      */
     public void handOver(String node, Consumer<HandOver> progress) {

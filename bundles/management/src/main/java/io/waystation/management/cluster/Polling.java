@@ -38,7 +38,8 @@ public final class Polling {
                     throw e;
                 }
             } catch (WaystationException brokerUnavailable) {
-                // Retry: the broker may be unavailable only until a new master has been elected.
+                // Ignore the failure and retry, because the broker may be unavailable only until a
+                // new master has been elected.
             }
             LockSupport.parkNanos(INTERVAL_NS);
         }

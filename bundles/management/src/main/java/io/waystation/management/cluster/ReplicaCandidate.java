@@ -39,7 +39,8 @@ record ReplicaCandidate(String node, String zone, long replicas) {
     }
 
     /**
-     * Returns the node as a candidate, or empty if none of its replicas responds or it is drained.
+     * Returns the node as a candidate for a new replica. Returns empty if the node is drained or
+     * none of its replicas responds.
      */
     private static Optional<ReplicaCandidate> of(String node, List<BrokerGroup> all) {
         List<Replica> replicas =

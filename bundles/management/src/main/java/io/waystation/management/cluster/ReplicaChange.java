@@ -13,12 +13,15 @@ import java.util.List;
  *
  * @param members the nodes that host a replica afterwards, preferred master first
  * @param obstacle the failed precondition, in human-readable form; empty if the change is possible
- * @param warning the risk of a possible change; empty if there is none
+ * @param warning describes a risk that does not prevent the change; empty if there is none
  */
 public record ReplicaChange(
         String group, String node, List<String> members, String obstacle, String warning) {
 
-    /** The strategy that requires {@code minInSync} in-sync replicas for writes. */
+    /**
+     * The name of the replication strategy that requires {@code minInSync} in-sync replicas for
+     * writes.
+     */
     private static final String SYNC = "sync";
 
     public ReplicaChange {

@@ -42,7 +42,7 @@ public final class RestartCoordinator implements ChannelListener {
     private static final Logger LOG = LoggerFactory.getLogger(RestartCoordinator.class);
     private static final String CHANNEL = "restart";
 
-    /** The service filter for the launcher's restart hook. */
+    /** The OSGi service filter that selects the launcher's hook for restarting the node. */
     private static final String RESTART = "(waystation.node=restart)";
 
     /**
@@ -85,7 +85,7 @@ public final class RestartCoordinator implements ChannelListener {
         }
     }
 
-    /** Returns whether this node has a connection to another. */
+    /** Returns whether this node is connected to the given node. */
     public boolean isConnected(String node) {
         NodeChannel open = channel;
         return open != null && open.isConnected(new NodeId(node));

@@ -39,7 +39,7 @@ public record RestartEffect(String group, Outcome outcome, String next) {
     private static final String SYNC = "sync";
     private static final String RAFT = "raft";
 
-    /** Returns the effect on each group that has a replica on the node. */
+    /** Returns the effect of restarting the node on each broker group that has a replica there. */
     public static List<RestartEffect> of(GroupReader.Reading reading, String node) {
         return reading.groups().stream()
                 .filter(group -> group.members().contains(node))
@@ -47,7 +47,10 @@ public record RestartEffect(String group, Outcome outcome, String next) {
                 .toList();
     }
 
-    /** Returns the effect on a group that enforces a zone policy. */
+    /**
+     * Returns the effect of restarting the node on one broker group, taking the group's zone policy
+     * into account.
+     */
     public static RestartEffect of(BrokerGroup group, ZonePolicy zones, String node) {
         List<Replica> others =
                 group.replicas().stream()

@@ -45,7 +45,7 @@ public record RoleChange(
     }
 
     /**
-     * Converts a group's elections.
+     * Converts a broker group's election records to master changes for display.
      *
      * @param elections the elections, newest first
      */

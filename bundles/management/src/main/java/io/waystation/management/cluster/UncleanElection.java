@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The preview of an election of a master that may lack messages.
+ * The preview of an unclean election, which elects a master that may lack committed messages.
  *
  * @param to the node that would become master; empty if there is no candidate
  * @param missing the unreachable nodes that have every committed message
- * @param lostHeard the largest number of messages by which a missing replica was ahead of the new
- *     master at its last report
- * @param lostMax the upper bound of lost messages, including those that the missing replicas may
- *     have accepted since
+ * @param lostHeard the known message loss: how many messages the most advanced unreachable replica
+ *     was ahead of the new master when it last reported
+ * @param lostMax the upper bound of the message loss, including messages that the unreachable
+ *     replicas may have accepted after their last report
  * @param version the version of the group's controller record on which this preview is based
  * @param obstacle why the election is impossible or unnecessary, in human-readable form; empty if
  *     it is possible

@@ -31,7 +31,10 @@ public final class Voters {
     public static final Action REMOVE_VOTER =
             Action.of("REMOVE_VOTER", Role.OPERATOR).previewedBy(Role.VIEWER);
 
-    /** Timeout for a change. Adding or removing one voter takes two to three seconds. */
+    /**
+     * Timeout for a change of the controller's voters. Adding or removing one voter takes two to
+     * three seconds.
+     */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final ActionContext context;
@@ -135,9 +138,10 @@ public final class Voters {
     }
 
     /**
-     * Removes voters, one at a time.
+     * Removes nodes from the controller's voters, one at a time.
      *
-     * @throws ManagementException for the same reasons as {@link #add}
+     * @throws ManagementException INVALID if a precondition fails, CONFLICT if the configuration
+     *     document was changed concurrently, FAILED on timeout
      */
     @Endpoint(
             route = "POST /voters/{name}/remove",

@@ -78,8 +78,9 @@ public final class Zones {
     }
 
     /**
-     * Assigns client networks to a zone. Their clients belong to it unless they declare another
-     * zone. The change applies on this node immediately and on other nodes within seconds.
+     * Assigns client networks to a zone. A client with an address in one of these networks belongs
+     * to the zone, unless it declares another zone. The change applies on this node immediately and
+     * on other nodes within seconds.
      *
      * @param desired the networks, as in {@link #previewNetworks}
      * @throws ManagementException INVALID if a network is malformed, CONFLICT if the configuration

@@ -98,7 +98,7 @@ public final class ClusterConfiguration {
                 .orElse("");
     }
 
-    /** Returns the retained revisions, newest first. */
+    /** Returns the retained revisions of the configuration document, newest first. */
     public List<ConfigurationRevision> history() {
         return context.read(
                 SEE_CONFIGURATION,
@@ -125,7 +125,7 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Previews a change.
+     * Previews a change to the configuration document.
      *
      * @param changes the new values by key; an empty value removes the key
      * @throws ManagementException INVALID if the change is invalid
@@ -151,7 +151,7 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Previews a rollback.
+     * Previews rolling the configuration document back to an earlier revision.
      *
      * @throws ManagementException NOT_FOUND if the revision is no longer retained
      */
@@ -202,7 +202,7 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Validates a value of the document.
+     * Validates a key and value for the configuration document.
      *
      * @throws ManagementException INVALID if the key or value is invalid
      */
@@ -215,13 +215,13 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Changes values of the document.
+     * Changes values in the configuration document.
      *
      * @param seenRevision the revision that the operator last saw
      * @param changes the new values by key; an empty value removes the key
      * @return the new revision
-     * @throws ManagementException CONFLICT if the document has changed since, INVALID if the change
-     *     is invalid, FAILED if the controller has no leader
+     * @throws ManagementException CONFLICT if the document has changed since that revision, INVALID
+     *     if the change is invalid, FAILED if the controller has no leader
      */
     public long change(long seenRevision, Map<String, String> changes) {
         Map<String, Optional<String>> desired = new TreeMap<>();
@@ -238,7 +238,8 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Changes one value as part of another action, which the caller authorizes and audits.
+     * Changes one value in the configuration document as part of another action. The caller must
+     * authorize and audit that action.
      *
      * @param reading the cluster state on which the change is based
      * @param value the new value; empty removes the key
@@ -267,7 +268,8 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Creates a new revision with the content of an earlier one.
+     * Rolls the configuration document back by creating a new revision with the content of an
+     * earlier one.
      *
      * @param seenRevision the revision that the operator last saw
      * @return the new revision
@@ -308,7 +310,7 @@ public final class ClusterConfiguration {
     }
 
     /**
-     * Returns the controller's current view.
+     * Returns the controller's current view of the cluster.
      *
      * @throws ManagementException INVALID on a standalone node, FAILED if the controller has no
      *     leader

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Previews changes to a group's zone policy and floating address. These options have no default in
- * the node settings.
+ * Describes the effects of changing a broker group's zone policy or floating address (virtual IP).
+ * These options have no default in the node settings.
  */
 final class FailoverEffects {
     private static final Set<String> OPTIONS =

@@ -41,8 +41,8 @@ public record NetworkTable(Map<String, List<String>> zones) {
     }
 
     /**
-     * Returns the new networks of each zone that changes if the given networks are assigned to one
-     * zone and removed from the others.
+     * Computes the effect of assigning the given networks to one zone, which removes them from all
+     * other zones. Returns the new networks of each affected zone.
      */
     public Map<String, List<String>> changes(String zone, List<String> networks) {
         Map<String, List<String>> desired = new TreeMap<>(zones);

@@ -81,11 +81,12 @@ public final class NodeNetworks implements ClientNetworks {
     }
 
     /**
-     * Creates an instance, which follows the cluster's document until it is closed.
+     * Creates an instance that tracks changes to the cluster's configuration document until it is
+     * closed.
      *
      * @param data the node's data directory
      * @param isStandalone whether the node is standalone, in which case only its settings apply
-     * @param own the node's settings, each as {@code zone@address/bits}
+     * @param own the client networks from the node's settings, each as {@code zone@address/bits}
      * @param controller subscribes a listener to the controller's state; unused on a standalone
      *     node
      */
@@ -107,12 +108,14 @@ public final class NodeNetworks implements ClientNetworks {
         return networks;
     }
 
-    /** Returns the current networks in displayable form. */
+    /** Returns the current client networks of each zone, for display. */
     public NetworkTable table() {
         return table;
     }
 
-    /** Returns the table that would apply with the given document. */
+    /**
+     * Returns the client networks that each zone would have under the given configuration document.
+     */
     public NetworkTable table(Configuration other) {
         return NetworkTable.of(own, other);
     }
@@ -122,16 +125,19 @@ public final class NodeNetworks implements ClientNetworks {
     }
 
     /**
-     * Fetches the document and applies its networks.
+     * Fetches the configuration document and applies the client networks that it defines.
      *
-     * @throws ManagementException FAILED if the controller has no leader or the file cannot be
-     *     written
+     * @throws ManagementException FAILED if the controller has no leader or the cache file cannot
+     *     be written
      */
     void refresh() {
         subscription.ifPresent(Subscription::refresh);
     }
 
-    /** Applies the document's networks, and persists them if they have changed. */
+    /**
+     * Applies the client networks from the configuration document, and writes them to the cache
+     * file if they have changed.
+     */
     private void apply(MetadataSnapshot snapshot) {
         Map<String, String> now = new TreeMap<>();
         snapshot.configuration()
@@ -155,7 +161,10 @@ public final class NodeNetworks implements ClientNetworks {
         }
     }
 
-    /** Refreshes the networks now. A failure is ignored, because the next poll retries. */
+    /**
+     * Reloads the client networks from the controller. A failure is ignored, because the next
+     * periodic poll retries.
+     */
     public void refreshIfPossible() {
         try {
             refresh();

@@ -21,7 +21,7 @@ final class OptionEffects {
     private static final String SYNC = "sync";
     private static final String RAFT = "raft";
 
-    /** The condition for acknowledging a send, by strategy. */
+    /** Descriptions of when a send is acknowledged, keyed by replication strategy. */
     private static final Map<String, String> ACK_CONDITIONS =
             Map.of(
                     SYNC,

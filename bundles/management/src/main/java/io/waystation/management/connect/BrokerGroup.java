@@ -30,18 +30,18 @@ public record BrokerGroup(
         /** No controller manages the group. */
         ALONE,
         /**
-         * The strategy elects its own master. The in-sync set holds the replicas that keep up with
-         * that master.
+         * The replication strategy elects the master itself, without the controller. The in-sync
+         * set holds the replicas that keep up with that master.
          */
         SELF_ELECTED,
         /**
-         * The group is new to the controller, which elects no master until all members have
-         * reported.
+         * The controller has only just taken over the group, and elects no master until all members
+         * have reported their state.
          */
         ADOPTING,
         /**
-         * No replica is known to have all committed messages. The controller waits until the entire
-         * in-sync set is back.
+         * No replica is known to have all committed messages. The controller elects no master until
+         * every replica of the in-sync set is reachable again.
          */
         IN_DOUBT,
         /** Every replica in the in-sync set has all committed messages. */

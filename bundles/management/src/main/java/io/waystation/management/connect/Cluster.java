@@ -64,10 +64,10 @@ public final class Cluster implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Creates the connection lazily.
+     * Creates the instance without connecting. The client is created on first use.
      *
-     * @param nameServers supplies {@code host:port} addresses joined by {@code ;}, or empty while
-     *     there are none
+     * @param nameServers supplies the name servers' {@code host:port} addresses joined by {@code
+     *     ;}, or an empty string while there are none
      * @param keys supplies this node's credentials, for brokers that enforce access control
      */
     public Cluster(

@@ -42,8 +42,8 @@ public final class GroupReader {
     /**
      * A snapshot of the cluster, gathered at approximately one point in time.
      *
-     * @param view the controller's view; null on a standalone node
-     * @param replicas the status of the replicas that have a route, by group
+     * @param view the controller's view of the cluster; null on a standalone node
+     * @param replicas the status of the replicas that the name servers list, by broker group
      */
     public record Reading(
             @Nullable ControllerView view,
@@ -86,7 +86,8 @@ public final class GroupReader {
         for (GroupRecord group : view.state().groups().values()) {
             String name = group.group().value();
             List<ReplicaFacts> reports = facts.getOrDefault(name, List.of());
-            // Replicas of a strategy that elects its own master never register with the controller.
+            // If replicas respond but none has registered with the controller, the group's
+            // replication strategy elects the master itself. Such replicas never register.
             boolean isDecided = !group.registrations().isEmpty() || reports.isEmpty();
             groups.add(isDecided ? decided(group, reports) : selfElected(group, reports));
         }
@@ -143,7 +144,10 @@ public final class GroupReader {
         }
     }
 
-    /** Builds the groups that no controller manages, from their replicas' reports only. */
+    /**
+     * Builds the state of broker groups that no controller manages, using only their replicas'
+     * reports.
+     */
     public static List<BrokerGroup> standalone(Map<String, List<ReplicaFacts>> facts) {
         return facts.entrySet().stream()
                 .map(group -> standalone(group.getKey(), group.getValue()))
@@ -176,7 +180,10 @@ public final class GroupReader {
                         .toList());
     }
 
-    /** Builds a group that elects its own master. The controller knows only its members. */
+    /**
+     * Builds the state of a broker group that elects its own master. The controller's record
+     * provides only the group's members.
+     */
     static BrokerGroup selfElected(GroupRecord group, List<ReplicaFacts> reports) {
         ReplicaFacts authority = newest(reports);
         Map<String, ReplicaFacts> byNode = byNode(reports);
@@ -203,7 +210,10 @@ public final class GroupReader {
                 replicas);
     }
 
-    /** Returns the report with the highest term, preferring the master's. */
+    /**
+     * Returns the replica report with the highest term. Among reports with the same term, the
+     * master's is preferred.
+     */
     public static ReplicaFacts newest(List<ReplicaFacts> reports) {
         return reports.stream()
                 .max(
@@ -222,7 +232,7 @@ public final class GroupReader {
         return byNode;
     }
 
-    /** Builds a group whose master the controller elects. */
+    /** Builds the state of a broker group whose master is elected by the controller. */
     static BrokerGroup decided(GroupRecord group, List<ReplicaFacts> reports) {
         NodeId master = group.master();
         Map<String, ReplicaFacts> byNode = byNode(reports);

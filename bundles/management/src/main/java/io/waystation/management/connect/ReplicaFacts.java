@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The status of the replica at an address. Immutable. */
+/** The status that a replica has reported, together with the replica's address. Immutable. */
 public record ReplicaFacts(String address, BrokerStatus status) {
 
     /** The status of a replica that does not respond. */

@@ -14,7 +14,10 @@ public final class Requests {
 
     private Requests() {}
 
-    /** Returns the results in input order, or throws the first failure. */
+    /**
+     * Runs the request for each input concurrently. Returns the results in input order, or throws
+     * the first failure.
+     */
     public static <T, R> List<R> map(Collection<T> inputs, Function<T, R> request) {
         return inputs.stream().gather(Gatherers.mapConcurrent(CONCURRENCY, request)).toList();
     }

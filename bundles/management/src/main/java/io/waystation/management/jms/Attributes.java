@@ -5,7 +5,9 @@ import io.waystation.wire.jms.JmsFields;
 
 import java.util.Objects;
 
-/** The named attributes of an item in a broker's response. */
+/**
+ * Provides access by name to the attributes of one list item in a broker's JMS management response.
+ */
 record Attributes(JmsFields item) {
     long number(String name) {
         return ((Number) get(name)).longValue();

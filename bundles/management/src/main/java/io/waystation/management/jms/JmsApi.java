@@ -13,7 +13,7 @@ import java.util.Map;
 /** The HTTP routes for JMS. */
 public record JmsApi(JmsManagement jms) {
 
-    /** A kind of destination, as it is written in a path. */
+    /** A kind of JMS destination, in the plural form that is used in URL paths. */
     enum Kinds {
         QUEUES(DestinationKind.QUEUE),
         TOPICS(DestinationKind.TOPIC);

@@ -63,10 +63,10 @@ public final class JmsManagement {
     }
 
     /**
-     * Creates a destination or changes the given settings.
+     * Creates a JMS destination, or changes the given settings of an existing one.
      *
-     * @param settings the values by the setting names in {@link JmsDestination}; numbers must be
-     *     {@code Long}
+     * @param settings the new values, keyed by the setting names that {@link JmsDestination}
+     *     defines; numbers must be {@code Long}
      */
     public JmsDestination put(DestinationKind kind, String name, Map<String, Object> settings) {
         context.change(
@@ -112,7 +112,10 @@ public final class JmsManagement {
                 });
     }
 
-    /** Deletes the matching messages that no consumer holds, and returns their number. */
+    /**
+     * Deletes the messages that match the selector, except those that are being delivered to a
+     * consumer. Returns the number of deleted messages.
+     */
     public long purge(DestinationKind kind, String name, String selector) {
         return context.apply(
                 PURGE_JMS_MESSAGES,
@@ -161,7 +164,7 @@ public final class JmsManagement {
                                         Map.of("id", number("subscription id", id)))));
     }
 
-    /** Returns the XA branches in doubt. */
+    /** Returns the in-doubt XA transaction branches. */
     public List<JmsTransaction> transactions() {
         return list(JmsCommand.LIST_TRANSACTIONS, new JmsFields(), JmsTransaction::of);
     }

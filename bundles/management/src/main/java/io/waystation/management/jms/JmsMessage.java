@@ -33,9 +33,9 @@ public record JmsMessage(
     private static final int PREVIEW_BYTES = 1024;
 
     /**
-     * A page of a queue.
+     * One page of the messages in a JMS queue.
      *
-     * @param next the cursor of the next page; empty at the end
+     * @param next the cursor of the next page; empty on the last page
      */
     public record Page(List<JmsMessage> messages, String next) {}
 

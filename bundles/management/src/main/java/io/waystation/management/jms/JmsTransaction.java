@@ -3,9 +3,10 @@ package io.waystation.management.jms;
 import io.waystation.wire.jms.JmsFields;
 
 /**
- * An XA branch in doubt.
+ * An in-doubt XA transaction branch.
  *
- * @param xid hexadecimal: format id (4 bytes), global id length (1), global id, branch qualifier
+ * @param xid the XID in hexadecimal. It consists of the format id (4 bytes), the length of the
+ *     global id (1 byte), the global id and the branch qualifier
  * @param state {@code PREPARED}, {@code HEURISTIC_COMMIT} or {@code HEURISTIC_ROLLBACK}
  */
 public record JmsTransaction(

@@ -77,7 +77,7 @@ public final class ConsumerGroups {
                 });
     }
 
-    /** A connected consumer; {@code language} is that of its client library. */
+    /** A connected consumer. {@code language} is the programming language of its client library. */
     public record Member(String clientId, String address, String language) {}
 
     /** A group that consumes a topic, with its lag in that topic. */

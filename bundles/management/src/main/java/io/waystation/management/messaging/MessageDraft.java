@@ -69,7 +69,10 @@ public record MessageDraft(
         return message;
     }
 
-    /** Creates the message with the body of a stored one, which stays compressed if it is. */
+    /**
+     * Builds the message to send from this draft and the body of a stored message. A compressed
+     * body stays compressed.
+     */
     public Message withBodyOf(ReceivedMessage stored) {
         return message(new byte[0]).withBodyOf(stored);
     }

@@ -16,7 +16,7 @@ public record QueueLag(QueueProgress progress, long oldestUnreadAtMs) {
         return Math.max(0, nowMs - oldestUnreadAtMs);
     }
 
-    /** Returns the longest wait in any of the queues. */
+    /** Returns the age of the oldest unread message across the given queues, in milliseconds. */
     public static long maxLagMs(List<QueueLag> queues, long nowMs) {
         return queues.stream()
                 .filter(queue -> queue.progress.lag() > 0)

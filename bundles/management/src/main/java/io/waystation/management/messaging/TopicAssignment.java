@@ -52,7 +52,10 @@ final class TopicAssignment {
         this.desired = isEverywhere ? groups.keySet() : desired;
     }
 
-    /** Plans the moves of all matching topics, without checking for unconsumed messages. */
+    /**
+     * Plans the additions to and removals from broker groups for all topics that match the filter.
+     * Does not check for unconsumed messages.
+     */
     List<TopicMove> plan(Predicate<String> filter) {
         Map<String, Map<String, TopicConfig>> placement = new TreeMap<>();
         groups.forEach(
@@ -70,7 +73,8 @@ final class TopicAssignment {
     }
 
     /**
-     * Plans the moves of one topic. Each removal lists the messages that must be consumed first.
+     * Plans the additions of one topic to broker groups and its removals from them. Each removal
+     * describes the messages that must be consumed first.
      */
     List<TopicMove> plan(String topic) {
         return plan(topic, placement(topic))
@@ -83,7 +87,8 @@ final class TopicAssignment {
     }
 
     /**
-     * Plans the moves of a topic from its current placement.
+     * Plans the additions and removals that take a topic from its current broker groups to the
+     * desired ones.
      *
      * @param placement the topic's settings in each group that hosts it
      */
@@ -201,8 +206,9 @@ final class TopicAssignment {
     private String describeUnconsumed(TopicMove move) {
         GroupTopics topics = topicsOf(move.group());
         String topic = move.topic();
-        // Count in the order in which messages move, so that none is missed: scheduled and half
-        // messages first, then the topic, then the retry topics.
+        // A message moves from the scheduled or half state to the topic, and from there to a retry
+        // topic. Count in the same order, so that a message that moves during the count is not
+        // missed.
         long pending = topics.waiting(topic);
         if (pending != 0) {
             return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";

@@ -8,7 +8,7 @@ package io.waystation.management.messaging;
  */
 public record TopicMove(String topic, String group, Kind kind, String obstacle) {
 
-    /** The direction of a move. */
+    /** Whether the topic is added to the broker group or removed from it. */
     public enum Kind {
         ADD,
         /**

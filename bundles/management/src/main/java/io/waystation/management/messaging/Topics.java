@@ -136,7 +136,10 @@ public final class Topics {
                 });
     }
 
-    /** Returns the client zones, each with the broker groups to which its producers would write. */
+    /**
+     * Previews enabling local-first routing. Returns the client zones, each with the broker groups
+     * to which the producers in that zone would write.
+     */
     public List<Zone> previewLocalFirst() {
         return context.preview(
                 CHANGE_LOCAL_FIRST,
@@ -201,12 +204,12 @@ public final class Topics {
     }
 
     /**
-     * Assigns a topic to exactly the given broker groups. In any other group it becomes read-only,
-     * and is deleted only if all its consumer groups have consumed it there. Call this method again
-     * until no removal is pending.
+     * Assigns a topic to exactly the given broker groups. In every other broker group the topic
+     * becomes read-only, and it is deleted there once all its consumer groups have consumed it.
+     * Call this method repeatedly until no removal is pending.
      *
-     * @return the moves, as in {@link #previewSpread(String, Set)}; a pending removal has an {@code
-     *     obstacle}
+     * @return the moves, as in {@link #previewSpread(String, Set)}; the {@code obstacle} of a
+     *     pending removal gives the reason
      */
     public List<TopicMove> spread(String name, Set<String> groups) {
         String to = groups.isEmpty() ? "all" : String.join("+", new TreeSet<>(groups));

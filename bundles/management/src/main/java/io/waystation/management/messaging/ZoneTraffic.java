@@ -19,9 +19,9 @@ import java.util.TreeMap;
 public record ZoneTraffic(String topic, String zone, Share written, Share read) {
 
     /**
-     * A message count and its local part.
+     * A total message count, and how many of those messages stayed in the clients' zone.
      *
-     * @param local the messages that stayed in the clients' zone
+     * @param local the number of messages that stayed in the clients' zone
      */
     public record Share(long local, long all) {
 

@@ -93,7 +93,7 @@ public final class Diagnostics {
             long from = Math.max(0, file.size() - bytesMax);
             ByteBuffer bytes = ByteBuffer.allocate((int) (file.size() - from));
             while (bytes.hasRemaining() && file.read(bytes, from + bytes.position()) >= 0) {
-                // A single read may not fill the buffer.
+                // Keep reading, because a single read may not fill the buffer.
             }
             return StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         }

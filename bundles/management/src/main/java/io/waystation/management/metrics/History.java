@@ -28,8 +28,8 @@ public final class History {
     }
 
     /**
-     * Returns the end of the newest step that {@link #read} returns, in epoch milliseconds. The
-     * timeline is unchanged until this value advances.
+     * Returns the end time of the newest interval in the timeline that {@link #read} returns, in
+     * epoch milliseconds. The timeline is unchanged until this value advances.
      */
     public long endMs(Period period) {
         return context.read(ClusterStatus.SEE_CLUSTER, () -> newestEndMs(period));
@@ -41,7 +41,7 @@ public final class History {
         return measuredMs - measuredMs % period.stepMs();
     }
 
-    /** Returns all series for the last hour, day or month. */
+    /** Returns all recorded metric time series for the last hour, day or month. */
     public Timeline read(Period period) {
         return context.read(
                 ClusterStatus.SEE_CLUSTER,

@@ -210,7 +210,10 @@ public final class HistoryStore implements AutoCloseable {
         }
     }
 
-    /** Returns the given number of steps, starting at {@code fromMs}. */
+    /**
+     * Returns the stored metrics as a timeline of {@code steps} intervals of {@code stepMs} each,
+     * starting at {@code fromMs}.
+     */
     Timeline read(Resolution resolution, long fromMs, long stepMs, int steps) {
         TimelineBuilder timeline = new TimelineBuilder(fromMs, stepMs, steps);
         Map<Long, List<Optional<Series>>> layouts = new HashMap<>();

@@ -40,8 +40,8 @@ public final class LoadTable {
     }
 
     /**
-     * Refreshes the loads of the next batch of {@code names}, and removes the entries that are no
-     * longer in {@code names}.
+     * Refreshes the message counts and rates of the next batch of topics or groups in {@code
+     * names}. Removes the entries that are no longer in {@code names}.
      */
     void poll(List<String> names, Function<List<String>, Map<String, Load>> request) {
         int start = position < names.size() ? position : 0;
@@ -59,7 +59,10 @@ public final class LoadTable {
         return loads;
     }
 
-    /** Returns the highest-ranking entries, in descending order. */
+    /**
+     * Returns the topics or consumer groups that rank highest by this table's ranking function, in
+     * descending order.
+     */
     public Map<String, Load> top() {
         Map<String, Load> top = new LinkedHashMap<>();
         loads.entrySet().stream()

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Derives the values of all series from the status that replicas report. Not thread-safe. */
+/**
+ * Derives the current value of each metric time series from the status that replicas report. Not
+ * thread-safe.
+ */
 public final class Measurements {
 
     private static final double PERCENT = 100;
@@ -21,10 +24,10 @@ public final class Measurements {
     private record LogEnd(long atMs, long position) {}
 
     /**
-     * Returns the values of one sample.
+     * Computes one sample, which holds the current value of each metric time series.
      *
      * @param atMs the time at which the replicas were queried
-     * @param reports the replicas' reports, by group
+     * @param reports the replicas' reports, by broker group
      */
     public Map<Series, Double> sample(long atMs, Map<String, List<ReplicaFacts>> reports) {
         Map<Series, Double> values = new HashMap<>();
@@ -61,8 +64,8 @@ public final class Measurements {
     }
 
     /**
-     * Adds the log's growth rate. It is omitted while the group has no master, or if a new master's
-     * log is shorter.
+     * Adds the growth rate of a broker group's log to the sample. The rate is omitted while the
+     * group has no master, or if a new master's log is shorter than at the previous sample.
      */
     private void addGrowth(
             Map<Series, Double> values, String group, List<ReplicaFacts> replicas, long atMs) {

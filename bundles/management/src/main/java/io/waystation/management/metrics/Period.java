@@ -2,7 +2,10 @@ package io.waystation.management.metrics;
 
 import java.util.concurrent.TimeUnit;
 
-/** The time span of a chart. Each has a few hundred steps, about as many as a chart can display. */
+/**
+ * The time span of a chart. Each span is divided into a few hundred intervals, which is about as
+ * many points as a chart can display.
+ */
 public enum Period {
     HOUR(Resolution.FINE, TimeUnit.HOURS.toMillis(1), TimeUnit.SECONDS.toMillis(10)),
     DAY(Resolution.FINE, TimeUnit.DAYS.toMillis(1), TimeUnit.MINUTES.toMillis(2)),

@@ -30,7 +30,7 @@ public enum Resolution {
         return retentionMs;
     }
 
-    /** Returns the start of the step that contains the given time. */
+    /** Returns the start of the sampling interval that contains the given time. */
     public long stepOf(long atMs) {
         return atMs - atMs % stepMs;
     }

@@ -16,7 +16,7 @@ final class TimelineBuilder {
     private static final double HUNDREDTHS = 100;
 
     /**
-     * Limits the trimming of leading steps without samples: a timeline always covers at least
+     * A timeline omits its leading intervals if they have no samples, but it always covers at least
      * 1/{@value} of the requested period.
      */
     private static final int SHARE_MIN = 12;

@@ -36,7 +36,9 @@ public final class TrafficSamples {
         return topics;
     }
 
-    /** Returns the lag of the most lagging groups, for alarms and metrics. */
+    /**
+     * Returns the backlogs of the consumer groups that lag the most, for use in alarms and metrics.
+     */
     public Map<Series, Double> backlogs() {
         Map<Series, Double> values = new HashMap<>();
         groups.top()

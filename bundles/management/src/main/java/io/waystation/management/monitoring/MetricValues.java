@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The values of one sample. Not thread-safe. */
+/** The values of all exported Prometheus metrics at one point in time. Not thread-safe. */
 public final class MetricValues {
     private static final double US_PER_SECOND = 1e6;
 
@@ -37,7 +37,10 @@ public final class MetricValues {
 
     private record PluginFamily(PluginMetric first, Map<Labels, Double> series) {}
 
-    /** Sets a plugin's series. The first series of a name decides its type and help text. */
+    /**
+     * Sets the value of one time series of a plugin's metric. The first series that is set for a
+     * metric name determines the metric's type and help text.
+     */
     void set(String plugin, PluginMetric metric) {
         Labels.Builder labels = Labels.builder().label("plugin", plugin);
         metric.labels().forEach(labels::label);
@@ -55,14 +58,14 @@ public final class MetricValues {
         set(metric, "", value);
     }
 
-    /** Sets the series with this label value. */
+    /** Sets a metric's value for the given label value. */
     public void set(Metric metric, String label, double value) {
         numbers.computeIfAbsent(metric, _ -> new HashMap<>()).put(labels(metric, label), value);
     }
 
     /**
-     * Sets a histogram as brokers encode it: the sum, then each bucket's upper bound and count,
-     * with times in microseconds.
+     * Sets a histogram metric from the text that brokers report. The text holds the sum, followed
+     * by each bucket's upper bound and count. Its times are in microseconds.
      */
     public void setHistogram(Metric metric, String label, String encoded) {
         double[] parts =

@@ -13,7 +13,10 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Micrometer's JVM meters together with the latest sample of the cluster. Thread-safe. */
+/**
+ * A Prometheus registry that exports Micrometer's JVM metrics and the latest sample of the cluster
+ * metrics. Thread-safe.
+ */
 public final class MetricsRegistry implements AutoCloseable {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -22,8 +25,8 @@ public final class MetricsRegistry implements AutoCloseable {
     /**
      * Creates the registry.
      *
-     * @param latest supplies the latest values, which must not be modified afterwards; must not
-     *     block
+     * @param latest supplies the latest cluster metrics without blocking; the returned object must
+     *     not be modified afterwards
      */
     public MetricsRegistry(Supplier<MetricValues> latest) {
         List.of(

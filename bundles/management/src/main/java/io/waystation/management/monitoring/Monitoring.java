@@ -20,8 +20,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * This node's metrics and readiness. Both come from the latest sample, so a request neither loads
- * the brokers nor waits for a failed one. Callers check permissions. Thread-safe.
+ * Provides this node's metrics and readiness. Both are computed from the latest periodic sample of
+ * the cluster, so a request puts no load on the brokers and never waits for a failed one. Callers
+ * must check permissions. Thread-safe.
  */
 public final class Monitoring {
     private static final long SAMPLE_AGE_MS_MAX = 60_000;

@@ -27,11 +27,12 @@ import javax.net.ssl.X509TrustManager;
  */
 public record RelayTrust(SSLSocketFactory sockets, boolean checksHostName) {
     /**
-     * Creates the trust configuration from the value of the setting.
+     * Creates the trust configuration for a mail relay from a certificate fingerprint or a PEM
+     * file.
      *
      * @param text the SHA-256 fingerprint of the relay's certificate, or the absolute path of a PEM
      *     file with trusted certificates
-     * @throws IllegalArgumentException if it is neither, or the file cannot be read
+     * @throws IllegalArgumentException if the text is neither, or the file cannot be read
      */
     public static RelayTrust of(String text) {
         boolean isFile = text.startsWith("/");

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The request that a webhook service expects, and how it reports an error. Thread-safe. */
+/**
+ * The supported webhook formats. Each defines the request body for one kind of service, and how
+ * that service reports errors. Thread-safe.
+ */
 public enum WebHookFormat {
     /** Posts all fields of the alarm as JSON, for processing by programs. */
     GENERIC,
@@ -40,8 +43,8 @@ public enum WebHookFormat {
     public record Request(URI uri, Map<String, ?> body) {}
 
     /**
-     * Returns the format of that name, in any case; throws IllegalArgumentException if there is
-     * none.
+     * Returns the webhook format with the given name, ignoring case. Throws
+     * IllegalArgumentException if there is none.
      */
     public static WebHookFormat named(String name) {
         return Stream.of(values())
@@ -53,7 +56,7 @@ public enum WebHookFormat {
                                         "The webhook format must be one of " + List.of(values())));
     }
 
-    /** Returns the format of the service that runs on a host. */
+    /** Infers the webhook format from the host name of the webhook's URL. */
     public static WebHookFormat ofHost(String host) {
         return switch (host.toLowerCase(Locale.ROOT)) {
             case "oapi.dingtalk.com" -> DINGTALK;
@@ -120,7 +123,10 @@ public enum WebHookFormat {
         return rest.hasRemaining() ? text.substring(0, rest.position()) + "…" : text;
     }
 
-    /** Neutralizes mention markup, for which the chat services have no escape syntax. */
+    /**
+     * Neutralizes markup that would mention (notify) chat users. The markup is altered because the
+     * chat services have no escape syntax for it.
+     */
     private static String withoutMentions(String text) {
         return text.replaceAll("<(?=@|at\\b)", "[");
     }

@@ -20,7 +20,10 @@ public final class PluginActions {
     public static final Action RUN_PLUGIN_ACTION =
             Action.of("RUN_PLUGIN_ACTION", Role.OPERATOR).previewedBy(Role.OPERATOR);
 
-    /** The plugin's description of an action's result or preview. */
+    /**
+     * The text with which a plugin describes the result of one of its actions, or of the action's
+     * preview.
+     */
     public record Outcome(String result) {}
 
     private final ActionContext context;

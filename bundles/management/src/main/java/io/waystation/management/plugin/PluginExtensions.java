@@ -32,8 +32,8 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
- * The actions and monitors of this node's plugins. Runs on every node, so that any console sees the
- * alarms of all plugins. Thread-safe.
+ * Provides access to the actions and monitors that this node's plugins have registered. Runs on
+ * every node, so that any console can show the alarms of all plugins. Thread-safe.
  */
 @Component(service = PluginExtensions.class, immediate = true)
 public final class PluginExtensions {
@@ -115,7 +115,7 @@ public final class PluginExtensions {
                                         alarm.message()));
     }
 
-    /** Polls this node's monitors. */
+    /** Polls the monitors of this node's plugins, and returns their alarms and metrics. */
     public Collection<Report> reports() {
         return monitors.poll(
                         (plugin, e) ->

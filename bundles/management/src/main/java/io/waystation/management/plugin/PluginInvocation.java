@@ -24,7 +24,7 @@ final class PluginInvocation<T> {
     private final long timeoutMs;
     private final long deadlineNs;
 
-    /** Starts the call. */
+    /** Starts the call into the plugin on a separate thread. */
     PluginInvocation(String plugin, long timeoutMs, Callable<T> call) {
         this.plugin = plugin;
         this.timeoutMs = timeoutMs;
@@ -38,7 +38,8 @@ final class PluginInvocation<T> {
     }
 
     /**
-     * Waits for the result until the deadline. The call itself is not cancelled.
+     * Waits for the plugin call to return, until its timeout expires. A call that times out is not
+     * cancelled.
      *
      * @throws ManagementException if the call fails or times out
      */

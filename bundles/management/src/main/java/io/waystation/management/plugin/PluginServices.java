@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
- * Polls the services of one type that plugins register. Concurrent callers share a poll, so a
- * service that hangs holds one thread only. Thread-safe.
+ * Polls the OSGi services of one type that plugins register. Concurrent callers share the call that
+ * is already in flight, so a service that hangs blocks only one thread. Thread-safe.
  */
 final class PluginServices<S, T> {
     private static final int SERVICES_MAX = 50;
@@ -44,7 +44,8 @@ final class PluginServices<S, T> {
     }
 
     /**
-     * Polls all services in parallel and returns their results, highest ranking first.
+     * Polls all plugin services in parallel and returns their results, in descending order of OSGi
+     * service ranking.
      *
      * @param fallback provides the result for a plugin that fails or times out
      */
@@ -86,8 +87,8 @@ final class PluginServices<S, T> {
     }
 
     /**
-     * Starts a call to a service. The service is also obtained on the call's thread, because
-     * activating it runs the plugin's code.
+     * Starts an asynchronous call to a plugin's service. The service object is obtained on the same
+     * thread that makes the call, because activating the service also runs the plugin's code.
      */
     <R> PluginInvocation<R> start(
             ServiceReference<S> reference, long limitMs, Call<S, R> call, Runnable onEnd) {

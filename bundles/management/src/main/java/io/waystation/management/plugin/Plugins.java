@@ -173,8 +173,8 @@ public final class Plugins {
     }
 
     /**
-     * Returns a plugin's bundle. Only bundles from a plugin directory are found, so that no other
-     * bundle can be changed.
+     * Returns a plugin's bundle. The lookup is restricted to bundles from a plugin directory, so
+     * that operators cannot change any other bundle.
      */
     private Bundle bundle(Plugin plugin) {
         return Optional.ofNullable(container.getBundle(plugin.id()))

@@ -20,15 +20,16 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Republishes one page of the JMS messages in a quarantined tail, which is the truncated end of a
- * replica's log. The broker tracks the progress. Not thread-safe.
+ * Republishes one page of the JMS messages in a quarantined log tail, that is, in the records that
+ * were truncated from a replica's log and kept. The broker tracks how far republishing has
+ * progressed. Not thread-safe.
  */
 final class JmsRepublishing implements Predicate<byte[]> {
     private static final int PAGE_MESSAGES = 500;
 
     /**
-     * The size at which a page ends early, so that large messages do not exceed the request
-     * timeout.
+     * Maximum total size of the messages in one page, in bytes. It keeps a page of large messages
+     * from exceeding the request timeout.
      */
     private static final int PAGE_BYTES = 64 << 20;
 

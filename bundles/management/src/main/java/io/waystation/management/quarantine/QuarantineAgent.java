@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Performs quarantine operations on this node for a {@link Quarantines} on any node. The caller has
- * already authorized the request. Thread-safe.
+ * Performs operations on this node's quarantine (its truncated log tails and replaced stores), as
+ * requested by {@link Quarantines} on any node. The caller has already authorized the request.
+ * Thread-safe.
  */
 public final class QuarantineAgent {
     private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(2);
@@ -49,9 +50,9 @@ public final class QuarantineAgent {
     record Entries(List<QuarantinedTail> entries) {}
 
     /**
-     * A page of an entry's messages.
+     * A request for one page of the messages in a quarantine entry.
      *
-     * @param from the number of the first message
+     * @param from the index of the page's first message within the entry
      */
     record Page(String id, long from, boolean preview) {}
 
@@ -72,7 +73,7 @@ public final class QuarantineAgent {
         this.broker = broker;
     }
 
-    /** Serves the calls of other nodes, and returns this agent. */
+    /** Registers the handlers for quarantine requests from other nodes, and returns this agent. */
     public QuarantineAgent serve(NodeCalls calls) {
         calls.serve(LIST, _ -> list());
         calls.serve(READ, this::read);

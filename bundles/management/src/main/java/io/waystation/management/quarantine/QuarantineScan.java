@@ -14,16 +14,19 @@ abstract class QuarantineScan implements Predicate<KeptMessage> {
     private boolean hasMore;
 
     /**
-     * Creates a scan.
+     * Creates a scan of one page.
      *
-     * @param from the number of the first message to process
+     * @param from the index, within the quarantined log tail, of the first message to process
      */
     QuarantineScan(long from) {
         this.from = Math.max(0, from);
         this.number = this.from;
     }
 
-    /** Returns the number of the first message that must be passed to this scan. */
+    /**
+     * Returns the index of the message at which the caller must start passing messages to this
+     * scan.
+     */
     final long first() {
         return from;
     }

@@ -118,9 +118,9 @@ public final class Quarantines {
     }
 
     /**
-     * Returns a page of an entry's messages.
+     * Returns one page of the messages in a quarantine entry.
      *
-     * @param from the number of the first message
+     * @param from the index of the page's first message within the entry
      * @throws ManagementException NOT_FOUND if there is no such entry
      */
     @Endpoint(
@@ -140,12 +140,13 @@ public final class Quarantines {
     }
 
     /**
-     * Republishes a page of an entry's messages as new messages, through their broker group's
-     * current master. This covers messages that were sent or committed and are due, retries, dead
-     * letters and the half messages of open transactions. A message whose producer-assigned id is
-     * already stored is skipped.
+     * Republishes one page of the messages in a quarantine entry as new messages, through their
+     * broker group's current master. Sent and committed messages are republished if their delivery
+     * time has been reached. So are retries, dead letters and the half messages of open
+     * transactions. A message is skipped if one with the same producer-assigned id is already
+     * stored.
      *
-     * @param from the number of the first message
+     * @param from the index of the page's first message within the entry
      * @param preview whether to only report what would be done
      * @throws ManagementException NOT_FOUND if there is no such entry, FAILED if a message could
      *     not be stored; repeating the call resumes at that message
@@ -170,7 +171,7 @@ public final class Quarantines {
     }
 
     /**
-     * Republishes all messages of an entry, page by page.
+     * Republishes all messages of a quarantine entry, page by page.
      *
      * @param progress receives the cumulative result after each page, and returns whether to
      *     continue
@@ -183,9 +184,9 @@ public final class Quarantines {
     }
 
     /**
-     * Republishes a page of an entry's JMS messages, starting at a given number. Unlike with
-     * RocketMQ messages, a message that its producer has already resent is not detected as a
-     * duplicate.
+     * Republishes one page of the JMS messages in a quarantine entry, starting at the given message
+     * index. Unlike for RocketMQ messages, there is no duplicate detection if the producer has
+     * already resent a message.
      */
     @Endpoint(
             route = "POST /quarantine/{id}/republish-jms",
@@ -207,7 +208,7 @@ public final class Quarantines {
     }
 
     /**
-     * Deletes an entry permanently.
+     * Deletes a quarantine entry permanently.
      *
      * @throws ManagementException NOT_FOUND if there is no such entry
      */

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The outcome of republishing messages of a quarantined tail.
+ * The outcome of republishing messages from a quarantine entry, such as a truncated log tail.
  *
- * @param next the number of the first message that was not processed; -1 if there are no more
+ * @param next the index of the first message that was not processed; -1 if there are no more
  */
 public record Republished(long next, List<Count> counts) {
 

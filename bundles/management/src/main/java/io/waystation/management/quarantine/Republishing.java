@@ -32,7 +32,10 @@ import java.util.stream.Stream;
  * stored. No progress is persisted. Not thread-safe.
  */
 final class Republishing extends QuarantineScan {
-    /** The message property that holds the id of the source tail. */
+    /**
+     * The message property that holds the id of the quarantined log tail from which the message was
+     * republished.
+     */
     static final String TAIL = "WAYSTATION_QUARANTINE";
 
     /** The message property that holds the original queue offset. */
@@ -65,16 +68,16 @@ final class Republishing extends QuarantineScan {
      */
     private final Set<String> sent = new HashSet<>();
 
-    /** The broker group for each topic. */
+    /** The broker group that was chosen as the republishing target, by topic. */
     private final Map<String, String> targets = new HashMap<>();
 
     private int processed;
 
     /**
-     * The source of the messages.
+     * Identifies the quarantined log tail whose messages are republished.
      *
-     * @param group the broker group that stored them, and to which they are republished
-     * @param first the number of the first message
+     * @param group the broker group that stored the messages, and to which they are republished
+     * @param first the index of the first message to republish
      * @param isGroupGone whether the group was deleted from the cluster, rather than being down
      */
     record From(String tail, String group, long first, BooleanSupplier isGroupGone) {}
@@ -189,8 +192,9 @@ final class Republishing extends QuarantineScan {
         Map<String, String> properties = MessageProperties.toMap(stored.propertiesBytes());
         properties.keySet().removeAll(DEFERRING_PROPERTIES);
         if (isHalf) {
-            // Store it as a half message again. The broker later resolves it with a transaction
-            // check to the producer group that the properties name.
+            // Republish the message as a half (uncommitted transactional) message. The broker later
+            // resolves it by sending a transaction check to the producer group named in its
+            // properties.
             properties.put(PropertyName.TRANSACTION_PREPARED, "true");
         }
         properties.put(PropertyName.UNIQ_KEY, id);

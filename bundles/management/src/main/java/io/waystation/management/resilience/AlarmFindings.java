@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Converts the alarms of nodes and replicas to findings. An alarm counts as an error unless its
- * kind is listed as harmless to availability and redundancy. A newly added kind is therefore never
- * ignored.
+ * Converts the alarms of nodes and replicas to findings of the resilience check. An alarm counts as
+ * an error unless its kind is listed as harmless to availability and redundancy. A newly added kind
+ * is therefore never ignored.
  */
 final class AlarmFindings {
     private static final Set<String> ADVISORY =

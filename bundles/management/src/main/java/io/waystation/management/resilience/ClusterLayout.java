@@ -10,9 +10,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The placement and health of nodes, voters and replicas at one time. Immutable.
+ * A snapshot of the placement and health of the cluster's nodes, controller voters and replicas.
+ * Immutable.
  *
- * @param voters empty on a standalone node
+ * @param voters the nodes that are controller voters; empty on a standalone node
  */
 public record ClusterLayout(List<Member> nodes, List<String> voters, List<GroupLayout> groups) {
     /** The state of a node. */
@@ -24,11 +25,11 @@ public record ClusterLayout(List<Member> nodes, List<String> voters, List<GroupL
     }
 
     /**
-     * A node.
+     * A node of the cluster, with its zone, roles and health.
      *
-     * @param zone empty if unknown
-     * @param isEligible whether it may receive replicas and a vote: it is neither drained nor
-     *     leaving
+     * @param zone the node's zone; empty if unknown
+     * @param isEligible whether the node may be assigned replicas or become a controller voter,
+     *     which requires that it is neither drained nor being decommissioned
      */
     public record Member(
             String id, String zone, List<String> roles, Health health, boolean isEligible) {
@@ -58,7 +59,10 @@ public record ClusterLayout(List<Member> nodes, List<String> voters, List<GroupL
                 zones().values().stream().filter(zone -> !Collections.disjoint(zone, ids)).count();
     }
 
-    /** Returns how many of these nodes remain after the loss of the zone that has most of them. */
+    /**
+     * Returns how many of the given nodes remain if the zone that contains the largest number of
+     * them fails.
+     */
     int survivors(Collection<String> ids) {
         return ids.size()
                 - zones().values().stream()

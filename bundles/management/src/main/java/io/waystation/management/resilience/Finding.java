@@ -106,7 +106,10 @@ public record Finding(
                     MessageFormat.format(pattern, group, String.join(", ", subjects)));
         }
 
-        /** Returns the finding, or nothing if there are no subjects. */
+        /**
+         * Returns a finding of this kind for the given subjects, or an empty stream if there are no
+         * subjects.
+         */
         Stream<Finding> ifAny(String group, List<String> subjects) {
             return subjects.isEmpty() ? Stream.empty() : Stream.of(of(group, subjects));
         }

@@ -25,7 +25,7 @@ public final class HealthProbe {
             new NodeCall<>("node.health", Request.class, Response.class, Duration.ofSeconds(5))
                     .readOnly();
 
-    /** Requests the health of a node. */
+    /** A request for a node's zone, roles and controller voter state. */
     public record Request(String sender) {}
 
     /** A node's report of its zone, its roles and whether its controller voter is running. */

@@ -32,7 +32,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Collects the layout from the controller, the replicas and the nodes. Thread-safe; blocks. */
+/**
+ * Builds a {@link ClusterLayout} by querying the controller, the replicas and the nodes.
+ * Thread-safe; calls block.
+ */
 public final class LayoutReader {
 
     private final GroupReader groups;

@@ -3,7 +3,10 @@ package io.waystation.management.resilience;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The remedies that the check appends to findings. They follow the table in recovery.md. */
+/**
+ * The recommended operator actions that the resilience check appends to its findings. They match
+ * the table in recovery.md.
+ */
 final class Remedies {
     static final String REPAIR = "Run 'waystation cluster repair'.";
     static final String AFTER_FAULTS = "This clears when all nodes run and are in sync.";
@@ -16,9 +19,10 @@ final class Remedies {
     private Remedies() {}
 
     /**
-     * Returns an alarm's message with its remedy, unless the message already names that command.
+     * Returns an alarm's message followed by the recommended action. The action is omitted if the
+     * message already names its command.
      *
-     * @param group empty for an alarm of a node
+     * @param group the affected broker group; empty for an alarm of a node
      */
     static String withRemedy(String kind, String group, String message) {
         String remedy = ofAlarm(kind, group.isEmpty() ? "GROUP" : group);

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
 
 /**
- * Repeatedly advances a cluster repair for the duration of one request. New replicas and voters put
- * load on the nodes, so short outages are likely. Aborting on such an outage would leave the repair
- * half done, with {@code minInSync} not yet raised. An outage therefore fails a request only if it
- * lasts for the entire request. Not thread-safe.
+ * Runs the steps of a cluster repair in a loop, for the duration of one request. New replicas and
+ * voters put load on the nodes, so short outages are likely. Aborting on such an outage would leave
+ * the repair half done, with {@code minInSync} not yet raised. An outage therefore fails a request
+ * only if it lasts for the entire request. Not thread-safe.
  */
 final class RepairLoop {
     private final Supplier<RepairPlan> advance;

@@ -81,7 +81,8 @@ final class RepairPlanner {
     }
 
     private GroupLayout repair(GroupLayout group) {
-        // A {@code single} group, or a Raft group created with one replica, cannot gain replicas.
+        // A group cannot gain replicas if it uses the {@code single} strategy, or if it is a Raft
+        // group that was created with one replica.
         if (group.uses("single") || (group.isRaft() && group.members().size() == 1)) {
             return group;
         }
@@ -118,8 +119,8 @@ final class RepairPlanner {
     }
 
     /**
-     * Scores the worst loss of one zone: 0 if it loses the data, 1 if the data survives, 2 if a
-     * write quorum also survives.
+     * Scores how well a replica placement tolerates the worst-case loss of one zone: 0 if the data
+     * is lost, 1 if the data survives, 2 if a write quorum also survives.
      */
     private int zoneTolerance(GroupLayout group, List<String> members) {
         int survivors = layout.survivors(members);
@@ -153,7 +154,10 @@ final class RepairPlanner {
         return options;
     }
 
-    /** Returns the next node to choose, from the zone with the fewest chosen nodes. */
+    /**
+     * Picks the next node from the candidates that are not yet chosen, preferring the zone with the
+     * fewest chosen nodes.
+     */
     private Optional<String> next(
             List<Member> candidates, List<String> chosen, Comparator<Member> preference) {
         Comparator<Member> byZone =

@@ -84,9 +84,10 @@ public final class Resilience {
     }
 
     /**
-     * Previews the repair.
+     * Previews the changes that a cluster repair would make.
      *
-     * @param belowMinZones {@code refuse} or {@code degrade}; empty keeps the current choice
+     * @param belowMinZones what a group in two zones does after losing one of them: {@code refuse}
+     *     or {@code degrade}; empty keeps the current policy
      */
     @Endpoint(
             route = "GET /cluster/repair",
@@ -99,11 +100,11 @@ public final class Resilience {
     }
 
     /**
-     * Applies the plan for about 20 seconds at most. Idempotent.
+     * Runs the steps of the cluster repair for about 20 seconds at most. Idempotent.
      *
      * @return the remaining steps; repeat the call while there are any
-     * @throws ManagementException CONFLICT if a precondition fails; an unreachable node is first
-     *     awaited until the timeout
+     * @throws ManagementException CONFLICT if a precondition fails. If a node is unreachable, the
+     *     method first waits for it until the timeout
      */
     @Endpoint(
             route = "POST /cluster/repair",

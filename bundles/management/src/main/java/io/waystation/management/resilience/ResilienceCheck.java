@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Evaluates the loss of each node and each zone of a layout. Immutable. */
+/**
+ * Evaluates whether a cluster layout would survive the loss of any one node or any one zone.
+ * Immutable.
+ */
 public final class ResilienceCheck {
     private final ClusterLayout layout;
 
@@ -132,7 +135,10 @@ public final class ResilienceCheck {
         return faults;
     }
 
-    /** Returns whether the controller, routing and all groups stay available without a node. */
+    /**
+     * Returns whether the controller, routing and all broker groups stay available if the given
+     * node is down.
+     */
     public boolean isAvailableWithout(String node) {
         Set<String> lost = Set.of(node);
         return !stopsController(lost)

@@ -45,10 +45,11 @@ public final class RetentionActions {
     }
 
     /**
-     * Deletes the oldest messages, read or not, until the disk is below the alarm threshold.
+     * Frees disk space by deleting the oldest messages, whether consumed or not, until disk usage
+     * is below the alarm threshold.
      *
-     * @param position the previewed {@link RetentionReport#releasePosition}; nothing after it is
-     *     deleted
+     * @param position the log position beyond which nothing is deleted, taken from the previewed
+     *     {@link RetentionReport#releasePosition}
      */
     @Endpoint(
             route = "POST /broker-groups/{name}/retention/release",

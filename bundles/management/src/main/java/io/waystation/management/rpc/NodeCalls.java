@@ -84,7 +84,10 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
      */
     private final AtomicLong nextId = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
-    /** The channel, held in a future because a request can arrive before {@code open} returns. */
+    /**
+     * The transport channel for node calls. It is held in a future because a request can arrive
+     * before {@code transport.open} returns.
+     */
     private final CompletableFuture<NodeChannel> channel = new CompletableFuture<>();
 
     @Activate
@@ -93,7 +96,7 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
         this(transport, !settings.cluster_secret().isEmpty(), () -> activateHandlers(container));
     }
 
-    /** Creates an instance outside the container. */
+    /** Creates an instance for use outside the OSGi container. */
     public NodeCalls(NodeTransport transport, boolean hasSecret, Runnable activateHandlers) {
         this.hasSecret = hasSecret;
         this.transport = transport;
@@ -126,7 +129,10 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
                         message -> handler.apply(message.read(call.request()))));
     }
 
-    /** Returns whether a node is this one, or is connected and runs a release that serves calls. */
+    /**
+     * Returns whether the given node can be called. This is true for the local node, and for a
+     * connected node whose release supports node calls.
+     */
     public boolean isReachable(String node) {
         NodeId id = new NodeId(node);
         return id.equals(transport.self()) || channel.join().isConnected(id);

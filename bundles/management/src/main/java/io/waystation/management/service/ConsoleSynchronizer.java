@@ -51,7 +51,7 @@ public final class ConsoleSynchronizer implements AutoCloseable {
                     task -> Thread.ofPlatform().daemon().name("consoles").unstarted(task));
 
     /**
-     * Opens the shared state.
+     * Opens this node's copy of the accounts, settings and audit logs.
      *
      * @param nodes the number of nodes in the cluster; 0 for a standalone node
      */
@@ -96,7 +96,10 @@ public final class ConsoleSynchronizer implements AutoCloseable {
         return audit;
     }
 
-    /** Returns whether this node runs the tasks that only one node of the cluster may run. */
+    /**
+     * Returns whether this node is currently elected to run the cluster's singleton tasks, such as
+     * sending notifications.
+     */
     boolean isOnDuty() {
         return exchange.peers().stream().noneMatch(duty::yieldsTo);
     }

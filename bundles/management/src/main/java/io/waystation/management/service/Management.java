@@ -268,7 +268,10 @@ public final class Management {
                 });
     }
 
-    /** Deletes the setup code once an account has been created on any node. */
+    /**
+     * Deletes the single-use code for creating the first account, once an account has been created
+     * on any node.
+     */
     private void endSetUp() {
         if (!needsSetUp()) {
             boolean unused = setupCode.delete();
@@ -408,7 +411,7 @@ public final class Management {
     }
 
     /**
-     * Signs in again the user who restarted this node.
+     * Resumes the session of the user who restarted this node, without a new sign-in.
      *
      * @param secret the token from {@link Operator#issueResumeToken}
      * @param from the client's address

@@ -32,7 +32,7 @@ final class MasterRebalancer {
     private final Executor executor;
     private final AtomicBoolean isBusy = new AtomicBoolean();
 
-    /** The roles at the last check, by group name. */
+    /** The master and in-sync set of each broker group at the last poll, by group name. */
     private Map<String, Roles> lastRoles = Map.of();
 
     private long sinceMs;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Looks up this node's roles, its peers' addresses and the name servers in the services that are
- * registered at the moment. Thread-safe.
+ * Looks up this node's roles, its peers' addresses and the name servers from the currently
+ * registered OSGi services. Thread-safe.
  */
 record NodeLookup(Management.Settings settings, BundleContext context) {
 

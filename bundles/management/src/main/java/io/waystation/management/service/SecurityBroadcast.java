@@ -16,8 +16,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Makes all connected nodes apply and fsync a change of accounts, tokens or client users before it
- * is confirmed. A node that misses the call polls the controller later. Thread-safe.
+ * Propagates a change of accounts, tokens or client users to all connected nodes. They apply and
+ * fsync the change before it is confirmed to the user. A node that misses the notification receives
+ * the change when it next polls the controller. Thread-safe.
  */
 record SecurityBroadcast(NodeTransport transport, NodeCalls calls) {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityBroadcast.class);
@@ -35,7 +36,10 @@ record SecurityBroadcast(NodeTransport transport, NodeCalls calls) {
     /** The payload of both the request and the response. */
     public record Refresh(String sender) {}
 
-    /** Registers the handler that refreshes this node's copies from the controller. */
+    /**
+     * Registers the handler that reloads this node's cached accounts, tokens and client users from
+     * the controller.
+     */
     void serve(Runnable refresh) {
         calls.serve(
                 REFRESH,
@@ -46,8 +50,8 @@ record SecurityBroadcast(NodeTransport transport, NodeCalls calls) {
     }
 
     /**
-     * If any changed key concerns security, makes the other nodes refresh and waits for them, up to
-     * the call's timeout.
+     * Notifies the other nodes if a changed key belongs to an account, token or client user. Waits
+     * until they have reloaded their caches or the call times out.
      */
     void announce(Set<String> changedKeys) {
         if (changedKeys.stream()

@@ -13,9 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The broker group that a standalone node hosted before it joined a cluster. Its data is moved
- * aside after the join, because a group of the cluster may have the same name and must start here
- * with an empty replica.
+ * Handles the data of the broker group that a standalone node hosted before it joined a cluster.
+ * The data is moved aside after the join. The cluster may have a group of the same name, and that
+ * group's replica on this node must start empty.
  */
 public final class FormerStandaloneGroup {
 
@@ -25,7 +25,8 @@ public final class FormerStandaloneGroup {
     private FormerStandaloneGroup() {}
 
     /**
-     * Records that the group's data must be moved aside at the next start, which joins a cluster.
+     * Records that the group's data must be moved aside at the node's next start, when it joins a
+     * cluster.
      */
     static void markPending(Path data, String group) {
         SecretFile.write(data.resolve(FILE), group);

@@ -38,7 +38,7 @@ record NodePlan(Map<String, String> now) {
      */
     private static final String MIN_IN_SYNC = "broker.minInSync";
 
-    /** Returns the choice that corresponds to the current settings. */
+    /** Returns the setup wizard choices that correspond to the node's current settings. */
     NodeChoice choice() {
         return new NodeChoice(of(NAME), of(ZONE), address(), of(STRATEGY), "");
     }

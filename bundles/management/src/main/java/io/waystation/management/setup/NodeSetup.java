@@ -135,8 +135,8 @@ public final class NodeSetup {
     }
 
     /**
-     * Returns why the node failed to start with the last written settings, or empty if it started
-     * with them.
+     * Returns why the node failed to start with the settings that the wizard last wrote, or an
+     * empty string if it started successfully.
      */
     public String refusal() {
         return context.read(

@@ -40,11 +40,15 @@ public record LinkSetup(LocalSettings settings, Path data) {
      */
     public record Description(String cluster, String site, String address) {}
 
-    /** The request that makes a node part of a site. */
+    /**
+     * A request that assigns a node to a disaster-recovery site. It carries the encrypted pairing
+     * token.
+     */
     record Assignment(String site, TokenCipher.Sealed token) {}
 
     /**
-     * Registers the handlers through which the node that runs a site pairing configures this node.
+     * Registers the request handlers with which another node can configure this one while it pairs
+     * two sites.
      */
     public void serve(NodeCalls calls) {
         calls.serve(DESCRIBE, _ -> describe());
@@ -82,7 +86,8 @@ public record LinkSetup(LocalSettings settings, Path data) {
             changes.put("dr.witness", token.witness());
         }
         try {
-            // Change the settings first, so that invalid settings leave an existing key untouched.
+            // Write the settings before the link's key, so that an existing key is left untouched
+            // if the settings are invalid.
             Map<String, String> unused = settings.change(changes);
             String password = SecretFile.random();
             SecretFile.write(data.resolveSibling(PASSWORD_FILE), password + "\n");

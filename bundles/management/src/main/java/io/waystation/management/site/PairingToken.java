@@ -49,7 +49,8 @@ public record PairingToken(
                     return token;
                 }
             } catch (IOException | IllegalArgumentException | WaystationException e) {
-                // The cause is dropped, because its message could quote the key.
+                // Discard the exception and throw a generic error below, because the exception's
+                // message could quote the private key.
             }
         }
         throw new ManagementException(

@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Pairs two sites with a token. Each step configures all nodes of one site, takes effect at their
- * restart, and can be repeated. Thread-safe.
+ * Pairs two clusters as disaster-recovery sites by means of a pairing token. Each step of the
+ * pairing configures all nodes of one site, takes effect when they restart, and can be repeated.
+ * Thread-safe.
  */
 public final class SitePairing {
     public static final Action PAIR_SITES =
@@ -34,10 +35,16 @@ public final class SitePairing {
     private final Supplier<List<String>> knownGroups;
     private final Path data;
 
-    /** A token, which is shown only once. */
+    /**
+     * The result of starting a pairing: the token to enter at the other site. It is shown only
+     * once.
+     */
     public record CreatedPairing(String token) {}
 
-    /** The result of a join: this cluster's site name and the nodes that must be restarted. */
+    /**
+     * The result of applying a pairing token: this cluster's site name and the nodes that must be
+     * restarted.
+     */
     public record JoinedSite(String site, List<String> restart) {}
 
     public SitePairing(

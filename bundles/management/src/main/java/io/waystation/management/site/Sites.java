@@ -37,7 +37,10 @@ public final class Sites {
     private final ActionContext context;
     private final BundleContext container;
 
-    /** The link of one group, as in {@link DisasterRecovery.LinkState}. An unknown lag is -1. */
+    /**
+     * The state of one broker group's disaster-recovery link, copied from {@link
+     * DisasterRecovery.LinkState}. An unknown lag is -1.
+     */
     public record Link(
             String group,
             String primary,
@@ -70,7 +73,10 @@ public final class Sites {
     public record Digest(
             String group, String site, long position, long queues, String offsets, String state) {}
 
-    /** The result for one group, as in {@link DisasterRecovery.Transition}. */
+    /**
+     * The result of a switchover or failover for one broker group, copied from {@link
+     * DisasterRecovery.Transition}.
+     */
     public record Report(
             String group,
             String primary,
@@ -237,8 +243,8 @@ public final class Sites {
     }
 
     /**
-     * Runs a procedure for all groups concurrently, so that one that fails does not hold back the
-     * others.
+     * Runs a switchover or failover for all given broker groups concurrently, so that a failure in
+     * one group does not delay the others.
      */
     private static List<Report> forEach(
             List<GroupName> groups, Function<GroupName, DisasterRecovery.Transition> procedure) {

@@ -25,7 +25,7 @@ final class TokenCipher {
     private static final String CURVE = "X25519";
     private static final int KEY_BYTES = 32;
 
-    /** Each key encrypts one token, so the nonce can be constant. */
+    /** The AES-GCM nonce. It can be constant because each AES key encrypts only one token. */
     private static final GCMParameterSpec NONCE = new GCMParameterSpec(128, new byte[12]);
 
     private final KeyPair keys;

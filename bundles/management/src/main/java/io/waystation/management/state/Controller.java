@@ -37,7 +37,10 @@ import java.util.function.Function;
 /** A blocking facade for this node's access to the cluster's controller. Thread-safe. */
 public final class Controller {
 
-    /** Timeout for a response. It exceeds the controller service's own deadline. */
+    /**
+     * Timeout for a response from the controller, in seconds. It is longer than the controller
+     * service's own request timeout.
+     */
     private static final long TIMEOUT_S = 12;
 
     private final BundleContext context;
@@ -143,8 +146,8 @@ public final class Controller {
     }
 
     /**
-     * Returns the state that this node's voter has applied, without contacting the leader. It can
-     * be stale.
+     * Returns the controller state that this node's voter has applied, without contacting the
+     * controller leader. The result can be stale.
      */
     public Optional<ControllerState> localState() {
         return call(
@@ -154,9 +157,10 @@ public final class Controller {
     }
 
     /**
-     * Changes the topology.
+     * Submits a change of the cluster topology to the controller.
      *
-     * @throws ManagementException INVALID if the change is refused, FAILED if it was not confirmed
+     * @throws ManagementException INVALID if the controller rejects the change, FAILED if it does
+     *     not confirm it
      */
     public void changeTopology(String author, TopologyChange change) {
         Topology unused =

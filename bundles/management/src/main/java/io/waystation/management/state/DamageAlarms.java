@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Raises an alarm for each damaged management file, for an hour after the damage was last detected.
- * Thread-safe.
+ * Raises an alarm for each damaged file of the management service. The alarm stays active for an
+ * hour after the damage was last detected. Thread-safe.
  */
 public final class DamageAlarms implements NodeAlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(DamageAlarms.class);
@@ -25,9 +25,10 @@ public final class DamageAlarms implements NodeAlarmSource {
     private final Map<Path, Finding> findings = new ConcurrentSkipListMap<>();
 
     /**
-     * Raises the alarm for a file, or extends it.
+     * Raises the alarm for a damaged file, or extends its duration if it is already active.
      *
-     * @param what the rest of a sentence that starts with the file's name, stating what is lost
+     * @param what describes the damage and what was lost; it is appended to the file's name to form
+     *     a sentence
      */
     public void raise(Path file, String what) {
         String message = file + " " + what + ". Check the disk.";

@@ -168,7 +168,7 @@ public final class H2Database implements AutoCloseable {
         return alarms;
     }
 
-    /** Writes all committed transactions to the device. */
+    /** Fsyncs all committed transactions to disk. */
     void fsync() {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {

@@ -59,8 +59,8 @@ public final class KeyValueCache implements AutoCloseable {
     private volatile boolean isImporting;
 
     /**
-     * The authoritative store in the controller. Calls block, and throw FAILED while the controller
-     * has no leader.
+     * The authoritative key-value store, which the controller holds. Calls block, and throw a
+     * {@link ManagementException} (FAILED) while the controller has no leader.
      */
     public interface Source {
         /**
@@ -125,8 +125,8 @@ public final class KeyValueCache implements AutoCloseable {
 
     private void apply(KeyValues shared, Source cluster) {
         synchronized (this) {
-            // Check and install under the same lock, so that an empty snapshot never overwrites a
-            // concurrent local change.
+            // Check the snapshot and store it under the same lock, so that an empty snapshot never
+            // overwrites a concurrent local change.
             isImporting = shared.revision() == 0 && current.revision() > 0;
             if (!isImporting) {
                 install(shared);
@@ -198,8 +198,8 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Restores values that this cache has lost. In a cluster they persist only if the controller
-     * has no values at all.
+     * Writes lost values back into this node's cache. In a cluster, they are kept only if the
+     * controller's store is completely empty.
      */
     public synchronized void restoreLocally(Map<String, String> values) {
         if (source.isEmpty() || current.revision() == 0) {
@@ -217,7 +217,7 @@ public final class KeyValueCache implements AutoCloseable {
         return result.verdict() == Verdict.CONFIRMED;
     }
 
-    /** Persists new content and then makes it visible. */
+    /** Persists a new version of the key-value store, and then makes it visible to readers. */
     private synchronized void install(KeyValues next) {
         if (next.equals(current)) {
             return;
@@ -237,8 +237,8 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Writes the second copy to H2. The change is already durable in the file, so a failure is only
-     * logged.
+     * Writes the key-value entries to the H2 database as a second copy. They are already durable in
+     * the key-value file, so a failure is only logged.
      */
     private void writeRows(KeyValues next) {
         try {

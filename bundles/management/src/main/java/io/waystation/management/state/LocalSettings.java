@@ -45,7 +45,8 @@ public record LocalSettings(BundleContext context) {
         }
     }
 
-    @SuppressWarnings("unchecked") // The launcher registers the service with this type.
+    @SuppressWarnings("unchecked") // The cast is safe, because the launcher registers its settings
+    // editor service with this type.
     private static Map<String, String> edit(Object editor, Map<String, String> changes) {
         return ((UnaryOperator<Map<String, String>>) editor).apply(changes);
     }

@@ -13,9 +13,10 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * Keeps a listener subscribed to the controller's state while the controller's OSGi service is
- * registered and unregistered. A mandatory service reference cannot be used, because brokers depend
- * on some of the listening components even while no controller is running. Thread-safe.
+ * Subscribes a listener to the controller's state whenever the controller's OSGi service is
+ * registered, and unsubscribes it when the service goes away. A mandatory service reference cannot
+ * be used, because brokers depend on some of the listening components even while no controller is
+ * running. Thread-safe.
  */
 final class MetadataTracker implements Subscription {
     private final ServiceTracker<MetadataSource, Subscription> tracker;

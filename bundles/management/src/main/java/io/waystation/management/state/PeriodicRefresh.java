@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a refresh every three seconds on a thread of its own. To follow the controller's state, use
- * {@link Controller#subscribe} instead. Thread-safe.
+ * Refreshes cached state every three seconds on a dedicated thread. To track the controller's
+ * state, use {@link Controller#subscribe} instead. Thread-safe.
  */
 public final class PeriodicRefresh implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicRefresh.class);

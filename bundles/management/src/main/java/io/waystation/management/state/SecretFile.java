@@ -28,7 +28,10 @@ public final class SecretFile {
      */
     public static final String LOCAL_KEY = "local-key";
 
-    /** The characters of a secret, without easily confused ones. Twenty of them carry 99 bits. */
+    /**
+     * The characters from which secrets are generated; easily confused ones are omitted. A secret
+     * of twenty characters has 99 bits of entropy.
+     */
     private static final String ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789";
 
     private static final int CHARS = 20;

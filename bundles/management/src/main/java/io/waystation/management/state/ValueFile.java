@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Stores key-value pairs in a file that only the node's user can read, one tab-separated pair per
- * line. The first line holds a checksum of the remaining lines. It is optional, because earlier
- * releases neither write nor check it.
+ * Stores key-value pairs in a file that only the node's operating-system user can read, one
+ * tab-separated pair per line. The first line holds a checksum of the remaining lines. That line is
+ * optional, because earlier releases neither write nor check it.
  */
 public final class ValueFile {
     private static final String CHECKSUM = "#crc32c\t";

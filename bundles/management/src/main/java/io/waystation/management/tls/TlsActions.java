@@ -17,7 +17,8 @@ import io.waystation.spi.tls.TlsStatus;
 import java.util.List;
 
 /**
- * Shows and changes TLS on behalf of one operator. Thread-safe; changes block for a few seconds.
+ * Reports and changes the cluster's TLS configuration on behalf of one operator. Thread-safe;
+ * changes block for a few seconds.
  */
 public final class TlsActions {
     public static final Action SEE_TLS = Action.of("SEE_TLS", Role.VIEWER);

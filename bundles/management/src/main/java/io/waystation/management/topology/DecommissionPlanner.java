@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds replacements for a node's replicas and its controller vote. Each instance plans once; not
- * thread-safe.
+ * Chooses the nodes that take over the replicas and the controller voter role of a node that is
+ * being decommissioned. Each instance computes one plan. Not thread-safe.
  */
 final class DecommissionPlanner {
     private final ControllerState state;
@@ -34,9 +34,9 @@ final class DecommissionPlanner {
     private final List<String> obstacles = new ArrayList<>();
 
     /**
-     * Creates a planner.
+     * Creates a planner for decommissioning one node.
      *
-     * @param replacement the only node that may take over; empty for any
+     * @param replacement the only node that may take over from it; empty to allow any node
      */
     DecommissionPlanner(NodeSelector selector, NodeId node, String replacement) {
         this.state = selector.state();

@@ -105,8 +105,8 @@ record GroupDeletion(
                     "Broker group "
                             + name
                             + " is marked as draining, but has not confirmed it; try again");
-            // Count twice, because during one count a consumer can send a message back to a topic
-            // that was already counted.
+            // Count the backlog twice. During a count, a consumer can send a message back for
+            // retry, to a topic that has already been counted.
             for (int pass = 0; pass < 2; pass++) {
                 planned = recount(group);
             }

@@ -80,8 +80,8 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
     }
 
     /**
-     * Normalizes the name of a shipped strategy. The names of other plugins' strategies are
-     * case-sensitive.
+     * Normalizes the name of a built-in replication strategy. The names of strategies from other
+     * plugins are case-sensitive.
      */
     private static String strategy(String name) {
         if (name.isBlank()) {
@@ -100,8 +100,9 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
     }
 
     /**
-     * Returns a free port offset. It probes the members, because the topology does not list the
-     * ports of other programs, such as another site on the same host.
+     * Returns a port offset for the group at which its members' ports are free. The member nodes
+     * are probed, because the topology does not list ports that other programs use, such as another
+     * site on the same host.
      */
     private int freeOffset(GroupName group, List<NodeId> members) {
         int first = PortAllocator.allocate(state.topology(), group);

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Serves the node calls that topology actions make on a particular node. Thread-safe. */
+/**
+ * Handles the requests that topology changes send to an individual node, such as checking whether a
+ * port is free. Thread-safe.
+ */
 public final class NodeAgent {
     static final NodeCall<Probe, Findings> PROBE =
             new NodeCall<>("topology.probe", Probe.class, Findings.class).readOnly();
@@ -26,7 +29,8 @@ public final class NodeAgent {
             new NodeCall<>("topology.configure", Profile.class, Profile.class);
 
     /**
-     * A request to check whether a replica could start on a port. An empty strategy is not checked.
+     * A request to check whether a replica could start on the given port with the given replication
+     * strategy. If {@code strategy} is empty, only the port is checked.
      */
     public record Probe(int port, String strategy) {}
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Chooses nodes for replicas and controller votes, preferring the least used zone and then the node
- * with the fewest replicas.
+ * Chooses nodes to host replicas or to become controller voters. It prefers the least used zone,
+ * and then the node with the fewest replicas.
  */
 record NodeSelector(ControllerState state, Predicate<NodeId> isReachable) {
     /** Returns the best node to add to those that are already chosen. */

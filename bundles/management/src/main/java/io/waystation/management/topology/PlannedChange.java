@@ -7,11 +7,11 @@ import io.waystation.controller.TopologyRules;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A controller change together with its preview. */
+/** A topology change to submit to the controller, together with its preview. */
 record PlannedChange(TopologyChange change, TopologyPlan plan) {
     /**
-     * Creates a planned change, adding the controller's own rejection, if any, to the failed
-     * preconditions.
+     * Creates a planned change. If the controller would reject the change, the reason is added to
+     * the plan's failed preconditions.
      */
     static PlannedChange of(
             ControllerState state,

@@ -62,8 +62,8 @@ final class TopicExpansion {
             if (places.containsKey(name)) {
                 continue;
             }
-            // Ordered topics are skipped, because more queues would change the queue of each
-            // ordering key.
+            // Skip ordered topics, because adding queues would change which queue each ordering key
+            // maps to.
             if (topic.ordered()
                     || linked.contains(topic.name())
                     || Set.copyOf(places.values()).size() != 1) {

@@ -102,7 +102,10 @@ public record TopologyAccess(
         }
     }
 
-    /** Waits for a condition, or throws FAILED with the given message. */
+    /**
+     * Polls until the condition holds. Throws a {@link ManagementException} (FAILED) with the given
+     * message on timeout.
+     */
     static void await(BooleanSupplier condition, String timeoutMessage) {
         if (!Polling.until(condition::getAsBoolean, holds -> holds, TIMEOUT_NS)) {
             throw new ManagementException(Reason.FAILED, timeoutMessage);

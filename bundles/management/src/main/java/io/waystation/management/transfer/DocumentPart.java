@@ -16,16 +16,19 @@ import java.util.function.Predicate;
  * Thread-safe; blocks.
  */
 record DocumentPart(Controller controller, Predicate<String> keys) {
-    /** Returns the values, or empty on a standalone node, which has no document. */
+    /**
+     * Returns the configuration entries whose keys match the predicate. Returns empty on a
+     * standalone node, which has no configuration document.
+     */
     Optional<Map<String, String>> read() {
         return controller.view().map(view -> select(view.state().configuration().values()));
     }
 
     /**
-     * Replaces the values.
+     * Replaces the configuration entries whose keys match the predicate.
      *
-     * @throws ManagementException INVALID if the cluster rejects one, FAILED if it should be
-     *     retried
+     * @throws ManagementException INVALID if the cluster rejects a value, FAILED if the call should
+     *     be retried
      */
     void replace(Map<String, String> desired, String author) {
         Configuration current = controller.document(ConfigurationDocument::read);

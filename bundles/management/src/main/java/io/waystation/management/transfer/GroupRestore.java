@@ -18,11 +18,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Saves the definitions of broker groups that were created at run time in a backup, and re-creates
- * those groups after a restore. Thread-safe; calls block.
+ * Backs up the definitions of the broker groups that were created at run time, and re-creates those
+ * groups after a restore. Thread-safe; calls block.
  */
 record GroupRestore(Controller controller) {
-    /** Returns each group's members as values of the configuration document. */
+    /**
+     * Returns the members of each broker group, encoded as entries of the configuration document.
+     */
     static Map<String, String> members(Topology topology) {
         Map<String, String> members = new TreeMap<>();
         topology.groups()

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The version of a settings section at this site, kept in the shared key-value store.
+ * The version of one section of the shared settings at this disaster-recovery site. It is kept in
+ * the shared key-value store.
  *
- * @param digest the hash of the values in that version, which detects local changes
+ * @param digest the hash of the section's values at that version, used to detect local changes
  */
 record SectionStamp(long version, String digest) {
     private static final String KEY = "dr-version.";
@@ -34,9 +35,9 @@ record SectionStamp(long version, String digest) {
     }
 
     /**
-     * Returns the stamp for the current values, with a new version if they have changed. A site
-     * that has never exchanged this section stays at version 0, so that a new or rebuilt site
-     * cannot overwrite the other site's values.
+     * Returns the version stamp for the section's current values. The version is increased if the
+     * values have changed. A site that has never exchanged this section stays at version 0, so that
+     * a new or rebuilt site cannot overwrite the other site's values.
      *
      * @param isFounder whether this site is the primary and the other site is at version 0; only
      *     then does this site advance from version 0

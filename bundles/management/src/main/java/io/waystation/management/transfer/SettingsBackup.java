@@ -36,9 +36,9 @@ public final class SettingsBackup {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
 
     /**
-     * This key and the next one hold the id of the cluster that has imported the key-value entries
-     * or the configuration document of a backup. Every restored node has the same files, so the
-     * keys prevent a second import.
+     * The keys that mark a backup as imported: this one for its key-value entries, the next one for
+     * its configuration document. Each value is the id of the importing cluster. Every restored
+     * node has the same backup files, so these markers are needed to prevent a second import.
      */
     private static final String VALUES_IMPORTED = "restored.values";
 
@@ -74,8 +74,8 @@ public final class SettingsBackup {
     }
 
     /**
-     * Returns whether a key is independent of node names, because a restored cluster may have
-     * different nodes.
+     * Returns whether a configuration entry can be restored into any cluster. Entries that depend
+     * on node names cannot, because a restored cluster may have different nodes.
      */
     private static boolean isPortable(String key) {
         return !key.startsWith("node.")

@@ -23,11 +23,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps users and settings equal at two linked sites: in each section, the later change wins.
- * Thread-safe.
+ * Synchronizes users and settings between the two sites of a disaster-recovery link. Conflicts are
+ * resolved per settings section, and the later change wins. Thread-safe.
  */
 public final class SiteSettings implements SharedSettings {
-    /** The user in the audit log and in the configuration's history. */
+    /**
+     * The user name under which changes from the other site appear in the audit log and in the
+     * configuration history.
+     */
     public static final String AUTHOR = "DR link";
 
     private static final String DOCUMENT = "CONFIGURATION";

@@ -8,10 +8,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Restarts nodes one at a time, each only while the whole cluster is healthy. It stores nothing: a
- * repeated run continues with the nodes that still run the old release.
+ * Restarts nodes one at a time, and starts each restart only while the whole cluster is healthy.
+ * Progress is not persisted: a repeated run continues with the nodes that still run the old
+ * release.
  *
- * @param observer returns the current state, or throws a {@link ManagementException}
+ * @param observer returns the current state of the rolling upgrade, or throws a {@link
+ *     ManagementException}
  * @param restart requests a node's restart
  * @param report receives a description of each step
  */
@@ -30,8 +32,8 @@ record RollingRestart(
     /**
      * Restarts the plan's pending nodes in order.
      *
-     * @throws ManagementException FAILED at the first node after whose restart the cluster does not
-     *     recover
+     * @throws ManagementException FAILED if the cluster does not recover after a node's restart;
+     *     the remaining nodes are then not restarted
      */
     void run(RollingPlan plan) throws InterruptedException {
         RollingPlan current = plan;

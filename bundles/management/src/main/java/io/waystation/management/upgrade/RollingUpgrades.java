@@ -15,7 +15,10 @@ import org.osgi.framework.BundleContext;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Restarts the nodes into their installed release on behalf of one user. Thread-safe. */
+/**
+ * Performs rolling upgrades on behalf of one user, by restarting each node so that it runs the
+ * release installed on it. Thread-safe.
+ */
 public final class RollingUpgrades {
     public static final Action UPGRADE_CLUSTER =
             Action.of("UPGRADE_CLUSTER", Role.OPERATOR).previewedBy(Role.VIEWER);

@@ -63,7 +63,10 @@ public final class UpgradeCoordinator implements AutoCloseable {
     private volatile Progress progress = Progress.NONE;
     private volatile @Nullable Thread worker;
 
-    /** Requests a node's release, and its routes for these groups. */
+    /**
+     * A request for a node's release, and for the masters that its name server lists for the given
+     * broker groups.
+     */
     public record Query(List<String> groups) {}
 
     @Activate
@@ -90,7 +93,10 @@ public final class UpgradeCoordinator implements AutoCloseable {
                 all);
     }
 
-    /** Checks the cluster and starts the restarts in the background. */
+    /**
+     * Verifies that the cluster is ready for a rolling upgrade, and starts restarting the nodes in
+     * the background.
+     */
     synchronized RollingPlan start(
             LayoutReader layouts,
             boolean all,

@@ -37,9 +37,10 @@ public final class Upgrades {
     }
 
     /**
-     * Returns the feature levels, and whatever would block finalization.
+     * Returns the nodes' feature levels, and the conditions that currently prevent finalizing the
+     * upgrade.
      *
-     * @param ignoreNodes ids of retired nodes
+     * @param ignoreNodes the ids of retired nodes, which are excluded from the check
      */
     @Endpoint(
             route = "GET /cluster",
@@ -53,9 +54,9 @@ public final class Upgrades {
     /**
      * Raises the cluster to the latest feature level. Irreversible; blocks for up to ten seconds.
      *
-     * @param ignoreNodes ids of retired nodes
-     * @throws ManagementException CONFLICT while a node is old or unreachable; FAILED if a node has
-     *     not stored the level
+     * @param ignoreNodes the ids of retired nodes, which are excluded from the check
+     * @throws ManagementException CONFLICT while a node runs an older release or is unreachable;
+     *     FAILED if a node has not stored the new feature level
      */
     @Endpoint(
             route = "POST /cluster/finalize-upgrade",

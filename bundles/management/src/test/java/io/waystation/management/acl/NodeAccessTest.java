@@ -88,7 +88,10 @@ final class NodeAccessTest {
         }
     }
 
-    /** A new cluster starts empty and imports its users from a formerly standalone node. */
+    /**
+     * A new cluster's store is empty until a formerly standalone node has imported its users. The
+     * node must keep enforcing its cached rules in the meantime.
+     */
     @Test
     void keepsCachedRulesWhileClusterStoreIsEmpty() {
         switchOn();

@@ -51,7 +51,7 @@ final class SecurityDurabilityTest {
     @TempDir Path directory = Path.of("");
     private Path home = Path.of("");
 
-    /** The parts of a standalone node, connected as in its management service. */
+    /** The components of a standalone node, wired together as the management service wires them. */
     private static final class Node implements AutoCloseable {
         final NodeAccess access;
         final H2Database database;
@@ -186,7 +186,8 @@ final class SecurityDurabilityTest {
         try (Node node = new Node(home)) {
             node.assertRestricted();
             assertEquals(before.values(), node.store.current().values());
-            // Earlier releases wrote no key-values file, so its absence is not damage.
+            // Earlier releases wrote no key-values file, so a missing one is not reported as
+            // damage.
             boolean isReported =
                     file.equals(DATABASE) || (file.equals(KEY_VALUES) && !damage.equals("delete"));
             assertEquals(
@@ -298,8 +299,8 @@ final class SecurityDurabilityTest {
     }
 
     /**
-     * Runs the work and simulates a power failure. Returns a copy of the node's home directory that
-     * contains only those changes that the work has fsynced.
+     * Runs {@code work} and then simulates a power failure. Returns a copy of the node's home
+     * directory that includes only those changes of {@code work} that were fsynced.
      */
     private Path imageAfterPowerFailure(Runnable work) throws IOException {
         Path image = directory.resolve("image");

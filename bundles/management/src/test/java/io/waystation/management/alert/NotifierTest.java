@@ -102,7 +102,10 @@ final class NotifierTest {
         assertTrue(next.contains("\"event\":\"over\"") && next.contains("\"of\":\"n1\""), next);
     }
 
-    /** This node takes over from another sender and reports only alarms that are new since then. */
+    /**
+     * A node that takes over the sending of notifications from another node reports only the alarms
+     * that are raised after the takeover.
+     */
     @Test
     void reportsOnlyNewAlarmsAfterBecomingSender() throws Exception {
         isSender = false;

@@ -82,7 +82,7 @@ class WebHookTest {
         assertFalse(error.contains("private"), error);
     }
 
-    /** The expected values are from {@code openssl dgst -sha256 -hmac}. */
+    /** The expected signatures were computed with {@code openssl dgst -sha256 -hmac}. */
     @Test
     void signsRequests() {
         Instant now = Instant.ofEpochSecond(1_700_000_000);

@@ -53,7 +53,10 @@ final class RoutesTest {
                 .forEach(ref -> assertTrue(OpenApi.DOCUMENT.at(ref.substring(1)).isObject(), ref));
     }
 
-    /** The mapper has no modules, so it cannot write an Optional or a java.time type. */
+    /**
+     * Response types must not contain an Optional or a java.time type, because the JSON mapper has
+     * no Jackson modules to serialize them.
+     */
     @Test
     void responsesContainOnlyPlainTypes() {
         for (Route route : Routes.all()) {

@@ -85,8 +85,8 @@ final class AuditExchangeTest {
                             first.store.own(),
                             RECORDS);
             first.append(1);
-            // Once n1 has copied n2's third record, n2 has processed and rejected n1's forged
-            // record.
+            // Wait for two more exchanges. By the time n1 has copied n2's third record, n2 must
+            // have received and rejected n1's forged record.
             for (int number = 2; number <= 3; number++) {
                 int awaited = number;
                 second.append(1);
@@ -97,7 +97,10 @@ final class AuditExchangeTest {
         }
     }
 
-    /** Returns the number of the last record of {@code of}'s log that {@code at} has copied. */
+    /**
+     * Returns how far peer {@code at} has copied the audit log of peer {@code of}, as the number of
+     * the last copied record.
+     */
     private static long last(Peer at, Peer of) {
         return at.store.last(of.store.own()).map(AuditRecord::number).orElse(0L);
     }

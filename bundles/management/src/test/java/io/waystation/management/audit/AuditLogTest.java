@@ -121,7 +121,10 @@ final class AuditLogTest {
         assertEquals(first + 1, firstBroken());
     }
 
-    /** Returns the number of the first broken record, or 0 if the chain is intact. */
+    /**
+     * Returns the number of the first audit record that fails hash chain verification, or 0 if the
+     * chain is intact.
+     */
     private long firstBroken() {
         return AuditLog.firstBroken(store).map(AuditRecord::number).orElse(0L);
     }

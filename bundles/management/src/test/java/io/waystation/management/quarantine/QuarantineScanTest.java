@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Tests paging through a quarantined tail. */
+/** Tests paging through the messages of a quarantined log tail. */
 final class QuarantineScanTest {
     private static final KeptMessage MESSAGE =
             new KeptMessage(Kind.SENT, Term.of(0, 0, 1), ByteBuffer.allocate(0));
 
-    /** Scans a tail page by page, and returns the message numbers of each page. */
+    /** Scans a quarantined log tail page by page, and returns the message indexes of each page. */
     private static List<List<Long>> pages(int messages, int pageSize) {
         List<List<Long>> pages = new ArrayList<>();
         long from = 0;

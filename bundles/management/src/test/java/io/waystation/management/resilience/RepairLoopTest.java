@@ -71,7 +71,10 @@ final class RepairLoopTest {
         return assertThrows(ManagementException.class, () -> run(timeoutNs, results));
     }
 
-    /** Runs the loop against a sequence of results, repeating the last one. */
+    /**
+     * Runs the repair loop with stubbed results, one per iteration. The last result is repeated
+     * indefinitely.
+     */
     private static RepairPlan run(long timeoutNs, List<Supplier<RepairPlan>> results) {
         Deque<Supplier<RepairPlan>> next = new ArrayDeque<>(results);
         return RepairLoop.run(
