@@ -19,7 +19,7 @@ import java.util.Set;
 
 /**
  * Wraps a replication strategy so that invariants are checked on each replica's log operations and
- * listener calls. The checks run before the broker receives the call.
+ * listener callbacks. For a callback, the checks run before it is forwarded to the broker.
  */
 final class CheckedStrategy implements ReplicationStrategy {
     private final ReplicationStrategy real;

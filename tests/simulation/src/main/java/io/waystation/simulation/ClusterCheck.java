@@ -34,8 +34,8 @@ final class ClusterCheck {
     private final Map<Term, Object> masters = new HashMap<>();
 
     /**
-     * The terms of the frames written under the sync strategy, by index. These frames must not be
-     * acknowledged before they are committed.
+     * The term of each log frame written under the sync strategy, keyed by log index. The sends in
+     * these frames must not be acknowledged before they are committed.
      */
     private final Map<Long, Term> syncFrameTerms = new HashMap<>();
 
@@ -90,8 +90,8 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks the frames that a replica reports as committed, and adds new ones to the reference
-     * log.
+     * Checks the log frames that a replica reports as committed, and adds the newly committed ones
+     * to the oracle's reference log.
      */
     void committed(ClusterNode node, MessageLog log, long from, long index) {
         losses.startGenerationIfNew(log, index);
@@ -138,7 +138,10 @@ final class ClusterCheck {
         }
     }
 
-    /** Records a frame written by a replica that is known to use the sync strategy. */
+    /**
+     * Records that a master wrote a log frame while using the sync strategy. Sends in such a frame
+     * must be committed before they are acknowledged.
+     */
     void appendedUnderSync(ClusterNode node, LogFrame frame) {
         if (frame.kind() == FrameKind.RECORD && node.id().equals(elected.get(frame.term()))) {
             syncFrameTerms.put(frame.index(), frame.term());
@@ -177,10 +180,10 @@ final class ClusterCheck {
     }
 
     /**
-     * Checks an acknowledged send.
+     * Checks that an acknowledged send is stored as durably as the replication strategy guarantees.
      *
      * @param copiesMin the number of copies that the sync strategy guarantees for the send
-     * @param zonesMin the number of zones that these copies must be in
+     * @param zonesMin the number of zones that these copies must span
      */
     void acknowledged(ClusterNode node, SendProbe send, int copiesMin, int zonesMin) {
         MessageLog log = node.store().log();
@@ -198,7 +201,7 @@ final class ClusterCheck {
             SendProbe send, LogFrame frame, int copiesMin, int zonesMin) {
         send.checkCommitted();
         long position = BatchRecord.of(frame.payload()).position();
-        // Copies are not counted for a frame that an unclean election discarded.
+        // Skip the replica count check if an unclean election has since discarded the frame.
         if (oracle.isDiscarded(frame)) {
             return;
         }
@@ -265,7 +268,10 @@ final class ClusterCheck {
         }
     }
 
-    /** Records a frame that a replica quarantines before truncating it. */
+    /**
+     * Records the messages of a log frame that a replica saves to quarantine before it truncates
+     * the frame from its log.
+     */
     void quarantined(LogFrame frame) {
         quarantined.addAll(Oracle.numbers(frame));
     }
@@ -311,7 +317,9 @@ final class ClusterCheck {
                 .count();
     }
 
-    /** Checks that every electable replica has all committed frames on disk. */
+    /**
+     * Checks that every replica that could be elected master has all committed log frames on disk.
+     */
     private void checkElectable() {
         long last = oracle.log().lastIndex();
         GroupRecord group = group();

@@ -136,8 +136,8 @@ final class ClusterFaultInjector {
     }
 
     /**
-     * Returns whether a controller command must be dropped because it could leave only wiped disks
-     * in the in-sync set. No strategy guarantees to survive the loss of the entire set.
+     * Returns whether a controller command must be dropped because it could leave only replicas
+     * with wiped disks in the in-sync set. No replication strategy is required to survive that.
      *
      * <p>Two kinds of delayed command are dropped. One is an in-sync set change from a master whose
      * disk was wiped after it sent the command. The other is a membership change that keeps no

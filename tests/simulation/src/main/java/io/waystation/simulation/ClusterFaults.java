@@ -14,19 +14,25 @@ public interface ClusterFaults {
     ClusterFaults NONE = new ClusterFaults() {};
 
     /**
-     * Returns the strategy that every node uses. Override it to wrap the given strategy in a faulty
-     * one.
+     * Returns the replication strategy that every node uses. Override this method to wrap the given
+     * strategy in a faulty one.
      */
     default ReplicationStrategy around(ReplicationStrategy strategy) {
         return strategy;
     }
 
-    /** Applies a command to the controller's state. */
+    /**
+     * Applies a command to the controller's state. Override this method to inject a bug into the
+     * controller.
+     */
     default ControllerState.Outcome apply(ControllerState state, ControllerCommand command) {
         return state.apply(command);
     }
 
-    /** Returns the rule that a node uses to compute its lease expiry until it next restarts. */
+    /**
+     * Returns the rule with which a node computes when its master lease expires. The node keeps the
+     * rule until it restarts.
+     */
     default LeaseRule leases() {
         return LeaseRule.REAL;
     }

@@ -131,8 +131,8 @@ final class ClusterNode {
     }
 
     /**
-     * Returns the group options of the replica's latest decision, or an empty map before the first
-     * decision.
+     * Returns the broker group options in the latest controller decision that this replica
+     * received, or an empty map if it has received none.
      */
     Map<String, String> appliedOptions() {
         GroupDecision decision = running == null ? null : running.mastership.latest();
@@ -140,7 +140,8 @@ final class ClusterNode {
     }
 
     /**
-     * Returns the number of copies that the node's current options require for an acknowledgement.
+     * Returns how many replicas must store a message before it is acknowledged, according to this
+     * node's current group options.
      */
     int copiesMin() {
         GroupOptions options = context.options().with(appliedOptions());
@@ -185,7 +186,7 @@ final class ClusterNode {
 
         @Override
         public void onPopExpired(Incarnation incarnation, PopExpired expired) {
-            // The cluster simulation has no POP consumers.
+            // There is nothing to redeliver, because the cluster simulation has no POP consumers.
         }
 
         @Override
@@ -226,7 +227,7 @@ final class ClusterNode {
         requireRunning().incarnation.engine().replication().receive(from, message);
     }
 
-    /** Kills the process without a shutdown. */
+    /** Simulates a crash of the node's process, without a graceful shutdown. */
     void crash(boolean isSilent) {
         Running current = requireRunning();
         current.incarnation.crash();
@@ -268,7 +269,8 @@ final class ClusterNode {
     }
 
     /**
-     * Replaces the disk with its earlier copy, keeping the disk's identity. The node must be down.
+     * Restores the copy of this node's disk that was taken earlier. The disk's identity does not
+     * change. The node must be down.
      */
     void rollBackDisk() {
         stores.copy(directory.resolve("copy"), directory);
@@ -333,7 +335,8 @@ final class ClusterNode {
     }
 
     /**
-     * Returns whether the log contains exactly the committed frames and all of them are applied.
+     * Returns whether this node's log contains exactly the committed frames, and the node has
+     * applied all of them.
      */
     boolean isQuiescent() {
         long last = context.oracle().log().lastIndex();

@@ -59,7 +59,10 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
     private @Nullable Rollbacks rollbacks;
     private boolean hasZones;
 
-    /** The statistics of a run, which show whether it exercised the intended paths. */
+    /**
+     * The statistics of a simulation run. Tests use them to confirm that the run exercised the
+     * intended code paths.
+     */
     public record Report(
             int acknowledged,
             long committedMessages,
@@ -79,8 +82,8 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
     public enum OperatorActions {
         NONE,
         /**
-         * Operators switch between sync and async, so sends may be acknowledged before they are
-         * committed.
+         * Operators switch the replication strategy between sync and async, so sends may be
+         * acknowledged before they are committed.
          */
         CHANGE_STRATEGY,
         /** Operators force an unclean election when no in-sync replica is available. */
@@ -161,7 +164,10 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
         return this;
     }
 
-    /** Enables rolling disks back to earlier copies. Requires {@link OperatorActions#NONE}. */
+    /**
+     * Enables the fault that restores a node's disk from an earlier copy. Requires {@link
+     * OperatorActions#NONE}.
+     */
     public ClusterSimulation withRollbacks() {
         rollbacks = new Rollbacks(loop, random, controller, nodes, this);
         return this;
@@ -325,8 +331,8 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
     }
 
     /**
-     * Simulates a rebuild by wiping the disk. The replica then replicates the entire log from the
-     * master, which is equivalent to copying its data.
+     * Simulates rebuilding a replica by wiping its disk. The replica then replicates the entire log
+     * from the master, which is equivalent to copying the master's data.
      */
     private void rebuild(ClusterNode node, Incarnation incarnation) {
         incarnation
@@ -358,7 +364,7 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
                 });
     }
 
-    // --- quiescence
+    // --- waiting for the cluster to become idle, and final checks
 
     private void quiesceAndCheck() {
         long limit = loop.nowNs() + QUIESCENCE_TIMEOUT_NS;

@@ -5,15 +5,15 @@ import io.waystation.wire.message.StoredMessage;
 import java.nio.ByteBuffer;
 
 /**
- * A committed message.
+ * A committed message, as the test oracle records it.
  *
  * @param position the log position of the message's entry
- * @param bytes the message in its stored layout
+ * @param bytes the message in the binary format in which it is stored
  */
 record CommittedMessage(
         long queue, long offset, long position, long storeTimeMs, ByteBuffer bytes) {
 
-    /** Returns a view of a message in the stored layout. */
+    /** Wraps the bytes of a stored message in a view that decodes its fields. */
     static StoredMessage view(ByteBuffer bytes) {
         return new StoredMessage().wrap(bytes, bytes.position());
     }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks that consumer offsets and queue locks are never read stale. It records the requested
- * values in order. After a command is acknowledged, readers must see its value or that of a later
- * command.
+ * Checks that reads of consumer offsets and queue locks never return stale values. It records each
+ * offset or lock owner that a command requests, in order. Once a command is acknowledged, readers
+ * must see the value that it set or one that a later command set.
  */
 final class ConsumerState {
     private static final String NO_OWNER = "";
@@ -81,9 +81,9 @@ final class ConsumerState {
     }
 
     /**
-     * Accepts the minimum offset as a valid consumer offset in queues that have none yet. Call this
-     * before a topic update: if the update adds queues, the topic's consumer groups get an offset
-     * in each new queue.
+     * Allows the checks to accept a queue's minimum offset as the consumer offset in queues that
+     * have no consumer offset yet. Call this before a topic update. If the update adds queues, the
+     * broker initializes the offsets of the topic's consumer groups in each new queue.
      */
     void allowStartInAddedQueues() {
         List<Key> consumed =
@@ -109,9 +109,9 @@ final class ConsumerState {
                                     Objects.requireNonNull(offsets.get(key))
                                                     .lastIndexOf(QUEUE_START)
                                             >= since;
-                            // If the offset may have been set to the queue's start, accept any
-                            // value up to the current minimum offset, because retention may have
-                            // advanced it since.
+                            // If the consumer offset may have been set to the start of the queue,
+                            // accept any value up to the queue's current minimum offset. Retention
+                            // may have raised that minimum in the meantime.
                             if (!mayBeAtStart
                                     || seen > engine.view().queue(key.queue()).minOffset()) {
                                 checkRequested(offsets, key, since, seen);
@@ -170,7 +170,10 @@ final class ConsumerState {
         return owner == null ? NO_OWNER : owner;
     }
 
-    /** Appends a requested value to the key's history and returns its index there. */
+    /**
+     * Appends a requested offset or lock owner to the history kept for the key, and returns its
+     * index in that history.
+     */
     private static <T> int recordRequest(Map<Key, List<T>> all, Key key, T value) {
         List<T> requested = all.computeIfAbsent(key, k -> new ArrayList<>());
         requested.add(value);

@@ -12,8 +12,9 @@ public interface Faults {
     Faults NONE = new Faults() {};
 
     /**
-     * Returns whether each applied frame is compared with the committed log. If not, other checkers
-     * must detect frames that are applied too early.
+     * Returns whether the simulation compares each log frame that the engine applies with the
+     * committed log. If false, other checkers must detect frames that are applied before their
+     * commit.
      */
     default boolean checksApplied() {
         return true;
@@ -27,8 +28,8 @@ public interface Faults {
     }
 
     /**
-     * Returns the listener that passes group events to the POP consumers. Override it to wrap the
-     * given listener in a faulty one.
+     * Returns the listener that passes broker group events to the POP consumers. Override this
+     * method to wrap the given listener in a faulty one.
      */
     default Incarnation.Listener around(Incarnation.Listener listener) {
         return listener;

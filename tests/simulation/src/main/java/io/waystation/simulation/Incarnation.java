@@ -48,8 +48,8 @@ final class Incarnation
     static final long HALF_AGE_MS_MAX = 60_000;
 
     /**
-     * Short delays and timeouts, so that many scheduled messages and transaction checks become due
-     * in one run.
+     * The settings for scheduled and transactional messages. The delays and timeouts are short, so
+     * that many deliveries and transaction checks become due in one run.
      */
     private static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(
@@ -76,19 +76,22 @@ final class Incarnation
     private boolean isStopping;
     private boolean isStopped;
 
-    /** Receives the group events that the simulation needs. */
+    /**
+     * Receives the broker group events that the simulation reacts to: becoming master, an expired
+     * POP delivery, and a required rebuild.
+     */
     interface Listener {
         /** Ignores all events. */
         Listener NONE =
                 new Listener() {
                     @Override
                     public void onMaster() {
-                        // The event is ignored.
+                        // This no-op listener ignores becoming master.
                     }
 
                     @Override
                     public void onPopExpired(Incarnation incarnation, PopExpired expired) {
-                        // The event is ignored.
+                        // This no-op listener ignores expired POP deliveries.
                     }
                 };
 
@@ -102,7 +105,7 @@ final class Incarnation
         }
     }
 
-    /** Creates the incarnation of a single-replica group. */
+    /** Creates the engine of a broker group that has a single replica. */
     Incarnation(SimulatedEnvironment environment, GroupStore store, Listener listener) {
         this(NODE, List.of(NODE), environment, store, listener);
     }
@@ -152,7 +155,9 @@ final class Incarnation
         return reader.execute(task);
     }
 
-    /** Attaches the strategy of a single-replica group. */
+    /**
+     * Attaches a replication strategy to the engine, with no other replicas to communicate with.
+     */
     void attach(ReplicationStrategy strategy) {
         attach(strategy, ReplicaPorts.ALONE);
     }
@@ -186,7 +191,10 @@ final class Incarnation
         store.close();
     }
 
-    /** Cancels all tasks of this incarnation. The caller must crash the store separately. */
+    /**
+     * Simulates a crash by cancelling all of the engine's tasks. The caller must crash the store
+     * separately.
+     */
     void crash() {
         environment.crash();
     }
@@ -245,7 +253,8 @@ final class Incarnation
 
     @Override
     public void onTrimHeld(long keptBytes) {
-        // A delayed trim affects only disk usage, which is not checked here.
+        // No action is needed. Postponing the deletion of old log data affects only disk usage,
+        // which is not checked here.
     }
 
     @Override

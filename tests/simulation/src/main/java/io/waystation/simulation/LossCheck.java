@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Checks that an unclean election loses no more messages than the estimate shown to the operator,
- * and that all lost messages are in quarantine once every node is back.
+ * Checks that an unclean election loses no more messages than the estimate shown to the operator.
+ * Also checks that all lost messages can be found in quarantine once every node has restarted.
  */
 final class LossCheck {
     private final Oracle oracle;
@@ -37,9 +37,10 @@ final class LossCheck {
     private record EstimateKey(long version, NodeId candidate) {}
 
     /**
-     * An unclean election and its losses.
+     * An unclean election and the messages that it lost.
      *
-     * @param generation the generation that the election started
+     * @param generation the log generation that the election started; each unclean election starts
+     *     a new one
      * @param lostMax the estimated upper limit of lost messages
      * @param lost the numbers of the lost acknowledged messages
      */
@@ -50,8 +51,9 @@ final class LossCheck {
     }
 
     /**
-     * Records a loss estimate that was shown to an operator. If there are several for the same
-     * group version and candidate, the actual loss is compared with the lowest.
+     * Records an estimate of message loss that was shown to an operator. If there are several
+     * estimates for the same candidate and version of the group's controller record, the actual
+     * loss is compared with the lowest.
      */
     void recordEstimate(long version, NodeId candidate, LossEstimate loss) {
         estimates.merge(new EstimateKey(version, candidate), loss.messagesMax(), Math::min);
@@ -86,8 +88,8 @@ final class LossCheck {
     }
 
     /**
-     * Handles a commit. The log of the first replica that commits after an unclean election becomes
-     * the reference log.
+     * Detects the first commit after an unclean election. The committing replica's log then becomes
+     * the reference log, and committed frames that it lacks are discarded from the oracle.
      */
     void startGenerationIfNew(MessageLog log, long index) {
         LogFrame top = log.read(index);
@@ -104,9 +106,9 @@ final class LossCheck {
         Set<Long> lost = new HashSet<>();
         acknowledged.forEach(
                 (number, term) -> {
-                    // Only committed messages and those acknowledged by the last master count. The
-                    // uncommitted messages of earlier masters were already kept or lost at earlier
-                    // elections.
+                    // A message can count as lost in this election only if it was committed, or was
+                    // acknowledged by the most recent master. The fate of earlier masters'
+                    // uncommitted messages was decided at earlier elections.
                     if (oracle.isStored(number) || term.equals(termBeforeElection)) {
                         lost.add(number);
                     }
@@ -162,7 +164,8 @@ final class LossCheck {
     }
 
     /**
-     * Checks the losses of each election. All nodes must be running and quiescent.
+     * Checks that each unclean election stayed within its loss estimate, and that the lost messages
+     * are in quarantine. All nodes must be running and quiescent.
      *
      * @param quarantined the numbers of the quarantined messages
      */

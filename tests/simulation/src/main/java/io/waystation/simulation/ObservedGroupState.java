@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The observable state of a group as text, so that two groups can be compared.
+ * A text dump of a broker group's observable state, used to compare the running group with a replay
+ * of its log.
  *
  * @param table the store's state table, byte for byte
  * @param view the topics, consumer groups and offsets that the engine reports

@@ -27,9 +27,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Simulates concurrent operators who edit the configuration document through any node. They change
- * group options, members and voters, and drain nodes. Each response is checked against the actual
- * outcome of the change.
+ * Simulates operators who concurrently edit the cluster configuration through any node. They change
+ * broker group options, group members and controller voters, and they drain nodes. Each response is
+ * checked against the actual outcome of the change.
  */
 final class Operators {
     private static final int ACT_ONE_IN = 40;
@@ -214,7 +214,8 @@ final class Operators {
     }
 
     /**
-     * Checks that the responses and the revision count match the applied changes.
+     * Checks that the operators' responses and the number of configuration revisions match the
+     * changes that were actually applied.
      *
      * @throws Violation if an operator received a wrong response
      */
@@ -231,8 +232,8 @@ final class Operators {
     }
 
     /**
-     * Returns whether the configuration is in effect: every replica has its options, the master is
-     * not drained, and the voters are the configured ones.
+     * Returns whether the cluster configuration has taken effect: every replica uses the configured
+     * options, the master is not on a drained node, and the controller has the configured voters.
      */
     boolean isConfigurationApplied() {
         Map<String, String> desired =

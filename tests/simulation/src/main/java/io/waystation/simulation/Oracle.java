@@ -39,8 +39,8 @@ final class Oracle {
     private final Set<Long> refused = new HashSet<>();
 
     /**
-     * The message number at each queue offset, including messages that an unclean election
-     * discarded.
+     * The number of the message stored at each queue offset. Includes messages that an unclean
+     * election discarded.
      */
     private final Map<QueueOffset, Long> owners = new HashMap<>();
 
@@ -99,7 +99,10 @@ final class Oracle {
         log.records().forEach(this::committed);
     }
 
-    /** Records a frame committed by replicas that have missed an unclean election. */
+    /**
+     * Records a log frame as discarded because it was committed by replicas that were not yet aware
+     * of an unclean election.
+     */
     void recordStaleCommit(LogFrame frame) {
         recordDiscarded(frame);
         forEachMessage(frame, this::claimOffsetAndPosition);
@@ -245,8 +248,8 @@ final class Oracle {
     }
 
     /**
-     * Checks that a message returned to a reader matches a committed message, and returns the
-     * latter.
+     * Checks that a message returned to a reader matches a committed message, and returns that
+     * committed message.
      */
     CommittedMessage checkRead(long offset, ByteBuffer shown) {
         CommittedMessage message = byPosition.get(CommittedMessage.view(shown).physicalOffset());
@@ -262,7 +265,10 @@ final class Oracle {
         return message;
     }
 
-    /** Checks that each queue returns all its committed messages from its minimum offset on. */
+    /**
+     * Checks that each queue in the store returns all of its committed messages, starting at the
+     * queue's minimum offset.
+     */
     void checkQueues(GroupStore store) {
         queues.forEach(
                 (number, messages) -> {

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A reference model of the pending scheduled and half messages, parsed from the committed log by
- * its documented format. It checks that:
+ * A reference model of the pending messages: scheduled messages that are not yet due, and half
+ * messages of open transactions. It is built by parsing the committed log according to the
+ * documented format. It checks that:
  *
  * <ul>
  *   <li>each message leaves the pending state exactly once;
@@ -65,7 +66,10 @@ final class PendingMessageModel {
         }
     }
 
-    /** Returns whether the message was ever committed as a pending message at this position. */
+    /**
+     * Returns whether the message with the given number was ever committed as a scheduled or half
+     * message at the given log position.
+     */
     boolean wasPending(long position, long number) {
         return Long.valueOf(position).equals(positionByNumber.get(number));
     }

@@ -153,6 +153,7 @@ final class PendingMessageWorkload {
     }
 
     private static void ignoreRefusal(Refusal refusal) {
-        // A refusal is expected if the message is no longer pending or the master has changed.
+        // The refusal is ignored. The engine is expected to refuse a command if the message is no
+        // longer pending or the master has changed.
     }
 }

@@ -135,8 +135,9 @@ final class PopConsumers {
     }
 
     /**
-     * Holds delivered messages for later requests. If more than {@code HELD_MAX} are held, the
-     * oldest are dropped without an acknowledgement.
+     * Keeps delivered messages so that later requests can acknowledge them or change their
+     * invisible time. If more than {@code HELD_MAX} are kept, the oldest are dropped without an
+     * acknowledgement.
      */
     private void keep(List<Popped> popped) {
         held.addAll(popped);
@@ -146,8 +147,8 @@ final class PopConsumers {
     }
 
     /**
-     * Picks a random held message. Occasionally the message stays in the list, so that its receipt
-     * is used twice.
+     * Removes and returns a random message that a consumer holds. Occasionally the message is not
+     * removed, so that its POP receipt is used twice.
      */
     private Popped pick() {
         int index = random.nextInt(held.size());
@@ -224,8 +225,9 @@ final class PopConsumers {
     }
 
     /**
-     * Redelivers an expired message under a new number, as the broker does. Acknowledges the
-     * delivery if the message no longer exists.
+     * Redelivers a message whose invisible time has expired, as the broker does. The redelivered
+     * copy gets a new message number. If the message no longer exists, acknowledges the delivery
+     * instead.
      */
     void expired(Incarnation incarnation, PopExpired expired) {
         expirations++;
@@ -331,8 +333,8 @@ final class PopConsumers {
                 }
             }
             loop.runUntil(loop.nowNs() + ROUND_NS);
-            // A round with an expired delivery does not count as idle. The message will be
-            // redelivered, which takes several attempts on a full disk.
+            // A polling round in which a delivery's invisible time expired does not count as idle.
+            // That message will be redelivered, which takes several attempts on a full disk.
             boolean isQuiet =
                     received[0] == 0
                             && expirations == expired

@@ -32,13 +32,16 @@ final class PopLedger {
     private long lastCopy = 1L << 40;
     private int timesSettled;
 
-    /** Deliveries made before this time are known to be in the log. */
+    /** POP deliveries made before this time are known to have been written to the broker's log. */
     private long loggedNs = Long.MIN_VALUE;
 
     /** Identifies a message within one consumer group. */
     private record Message(String group, long number) {}
 
-    /** A delivery. The message must be invisible to other consumers until {@code untilNs}. */
+    /**
+     * The delivery of a message to a POP consumer. The message must be invisible to other consumers
+     * until {@code untilNs}.
+     */
     private record Delivery(PopReceipt receipt, long deliveredNs, long untilNs, long invisibleMs) {}
 
     PopLedger(Oracle oracle, NodeClock clock) {
@@ -103,7 +106,10 @@ final class PopLedger {
         timesSettled++;
     }
 
-    /** Records an acknowledgement whose outcome is unknown. */
+    /**
+     * Records that a consumer sent an acknowledgement, but that it is unknown whether the broker
+     * applied it.
+     */
     void possiblySettled(PopReceipt receipt, long number) {
         possiblySettled.add(new Message(receipt.group(), originalOf(number)));
     }
@@ -123,14 +129,17 @@ final class PopLedger {
                 held);
     }
 
-    /** Records a change of the invisible time whose outcome is unknown. */
+    /**
+     * Stops tracking a delivery, because it is unknown whether the broker applied a request to
+     * change its invisible time.
+     */
     void possiblyChanged(PopReceipt receipt, long number) {
         deliveries.remove(new Message(receipt.group(), originalOf(number)));
     }
 
     /**
-     * Discards the deliveries that may not have reached the log, because their messages can be
-     * delivered again.
+     * Stops tracking the POP deliveries that may not have been written to the log. After a crash or
+     * failover, the broker may deliver those messages again.
      */
     void discardUnlogged() {
         deliveries.values().removeIf(held -> held.deliveredNs >= loggedNs);

@@ -24,10 +24,10 @@ final class PopProbe extends PopCommand {
     record Popped(PopReceipt receipt, long number, long invisibleMs) {}
 
     /**
-     * Creates the command.
+     * Creates a POP command.
      *
-     * @param reader runs tasks that may block on disk reads
-     * @param onDelivered receives the delivered messages
+     * @param reader the executor for tasks that may block on disk reads
+     * @param onDelivered the callback that receives the delivered messages
      */
     PopProbe(
             Parameters request,

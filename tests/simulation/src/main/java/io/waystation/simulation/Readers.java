@@ -73,7 +73,10 @@ final class Readers {
                 expected.get());
     }
 
-    /** Returns the given offset, or the end of the offset gap that contains it. */
+    /**
+     * Returns the given queue offset or, if it lies in a range of unused offsets, the end of that
+     * range.
+     */
     private static long skipGap(QueueIndex queue, long offset) {
         QueueIndex.Hole gap = queue.holeFrom(offset);
         return gap == null || offset < gap.start() ? offset : gap.end();
@@ -94,7 +97,9 @@ final class Readers {
                         });
     }
 
-    /** Checks that no pending scheduled or half message can be read by its position. */
+    /**
+     * Checks that a lookup by log position does not return any pending scheduled or half message.
+     */
     private void checkPendingIsInvisible(GroupView view) {
         for (PendingMessageModel.PendingMessage each : oracle.pending().all()) {
             boolean isFound = view.finder().at(each.position(), (offset, message) -> true);

@@ -22,7 +22,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Replays a committed log into an empty group to compute the expected state. */
+/**
+ * Replays a committed log into an empty broker group, to compute the state that the simulated group
+ * should have.
+ */
 final class Replay implements ReplicationStrategy {
     private static final long REPLAY_TIME_NS = 1_000_000_000;
 
@@ -70,7 +73,7 @@ final class Replay implements ReplicationStrategy {
 
             @Override
             public void close() {
-                // A replay holds no resources.
+                // There is nothing to close, because this replica holds no resources.
             }
         };
     }

@@ -21,7 +21,10 @@ final class ReplyTracker {
     private int acknowledged;
     private Object target = this;
 
-    /** Sets the replica incarnation that receives the following commands. */
+    /**
+     * Sets the running replica instance to which subsequent commands are submitted, so that they
+     * can be identified if it crashes.
+     */
     void setTarget(Object incarnation) {
         target = incarnation;
     }
@@ -50,14 +53,17 @@ final class ReplyTracker {
         return refusals;
     }
 
-    /** Handles a node crash: the commands in flight must not get a reply any more. */
+    /**
+     * Records a node crash. From now on, a reply to any command that was in flight is a violation.
+     */
     void crash() {
         open.forEach(reply -> reply.isDone = true);
         open.clear();
     }
 
     /**
-     * Handles the crash of one incarnation: its commands in flight must not get a reply any more.
+     * Records the crash of one replica instance. From now on, a reply to any command that was in
+     * flight on that instance is a violation.
      */
     void crash(Object incarnation) {
         List<PendingReply> lost =

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Copies disks and later rolls them back to those copies, while the other nodes are running or also
- * down.
+ * Injects disk rollbacks: it copies a node's disk and later restores that outdated copy. The other
+ * nodes may be running or down at that time.
  */
 final class Rollbacks {
     private static final long MS = 1_000_000;
@@ -48,8 +48,8 @@ final class Rollbacks {
     }
 
     /**
-     * Crashes the given nodes and rolls one disk back. The node with the old disk restarts first,
-     * and the others follow before the recovery timeout.
+     * Crashes the given nodes and restores an outdated copy of one node's disk. That node restarts
+     * first. The others restart before the controller's timeout for waiting for them expires.
      */
     private void rollBack(ClusterNode node, List<ClusterNode> crashing) {
         crashing.forEach(each -> nodeControl.crash(each, random.nextBoolean()));

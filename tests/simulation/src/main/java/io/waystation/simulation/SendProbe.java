@@ -16,7 +16,7 @@ final class SendProbe extends SendCommand {
     private final long firstNumber;
     private boolean mayBePending;
 
-    /** Checks a send that is acknowledged. */
+    /** A callback that verifies a send when the send is acknowledged. */
     @FunctionalInterface
     interface Check {
         void acknowledged(SendProbe send);

@@ -17,9 +17,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A deterministic, seeded simulation of one group through several restarts. Crashes and stops occur
- * at random times. The state is checked whenever the group is quiescent, and again after a final
- * crash.
+ * A deterministic, seeded simulation of one broker group that crashes or stops at random times and
+ * restarts. The group's state is checked whenever it is quiescent, and again after a final crash.
  */
 public final class Simulation {
     private static final Path DIRECTORY = Path.of("group-a");
@@ -48,7 +47,10 @@ public final class Simulation {
     private DelayedStrategy.FaultRates faultRates = DelayedStrategy.FaultRates.FAULTY;
     private int incarnationCount;
 
-    /** The statistics of a run, which show whether it exercised the intended paths. */
+    /**
+     * The statistics of a simulation run. Tests use them to confirm that the run exercised the
+     * intended code paths.
+     */
     public record Report(
             int incarnations,
             int acknowledged,
@@ -208,7 +210,7 @@ public final class Simulation {
         return started;
     }
 
-    /** Forwards group events to the POP consumers and their ledger. */
+    /** Forwards broker group events to the simulated POP consumers and to the {@link PopLedger}. */
     private final class PopListener implements Incarnation.Listener {
         @Override
         public void onMaster() {

@@ -24,7 +24,8 @@ final class SyncStrategyObserver extends ProxyMastership {
      * Creates the observer.
      *
      * @param executor the replica's executor
-     * @param ownStrategy the strategy that applies if a decision names none
+     * @param ownStrategy the replication strategy that applies if a controller decision specifies
+     *     none
      */
     SyncStrategyObserver(Mastership real, SerialExecutor executor, String ownStrategy) {
         super(real);
@@ -52,7 +53,7 @@ final class SyncStrategyObserver extends ProxyMastership {
                                             .getOrDefault(GroupOptions.STRATEGY, ownStrategy));
                     isSync &= isSyncDecided;
                     decisions.accept(decision);
-                    // Setting the flag in a later task ensures that the replica has processed the
+                    // Update isSync in a later task, so that the replica processes the controller's
                     // decision first.
                     executor.execute(() -> isSync = isSyncDecided);
                 });

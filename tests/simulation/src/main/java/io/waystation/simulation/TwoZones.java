@@ -27,8 +27,8 @@ final class TwoZones {
     }
 
     /**
-     * Returns the first revision of the configuration document, which assigns the zones and sets
-     * {@code minZones=2}.
+     * Returns the command that installs the initial cluster configuration, which assigns the nodes
+     * to zones and sets {@code minZones=2}.
      */
     static ReplaceConfiguration configuration() {
         Map<String, String> values = new TreeMap<>();

@@ -65,8 +65,8 @@ final class UncleanElections {
     }
 
     /**
-     * Simulates an operator who checks on the given node whether an unclean election is needed, and
-     * forces one if so.
+     * Simulates an operator who asks the given node whether an unclean election is needed, and
+     * forces one if it is.
      */
     void electIfNeeded(ClusterNode operatorNode) {
         if (operatorNode.isUp()) {

@@ -10,7 +10,9 @@ public final class Violation extends RuntimeException {
         READ_IS_COMMITTED,
         /** Only committed frames are applied. */
         APPLIED_IS_COMMITTED,
-        /** The state and the messages equal the result of replaying the committed log. */
+        /**
+         * The broker group's state and messages equal the result of replaying the committed log.
+         */
         STATE_IS_REPLAY,
         /** A queue's offsets have no gaps, and an offset is never reused for another message. */
         OFFSETS_ARE_DENSE,
@@ -34,7 +36,7 @@ public final class Violation extends RuntimeException {
         POP_SETTLES_ONCE,
         /** With POP, each message is redelivered until it is acknowledged. */
         POP_LOSES_NOTHING,
-        /** Store times never decrease. */
+        /** The store timestamps of messages never decrease along the log. */
         TIME_GOES_ON,
         /** A committed frame never changes, on any replica or under any later master. */
         COMMITTED_NEVER_CHANGES,
@@ -52,8 +54,8 @@ public final class Violation extends RuntimeException {
         /** A replica never truncates committed frames. */
         CUT_IS_UNCOMMITTED,
         /**
-         * A message acknowledged before its commit is durable, and is quarantined if it is
-         * truncated.
+         * A message that is acknowledged before its commit is durable on the master, and is saved
+         * to quarantine if it is truncated from the log.
          */
         ACKNOWLEDGED_IS_KEPT,
         /** An unclean election loses no more messages than the estimate shown to the operator. */
@@ -63,7 +65,10 @@ public final class Violation extends RuntimeException {
          * outcome.
          */
         OPERATORS_ARE_TOLD,
-        /** The group does not fail, and becomes quiescent once commands and faults stop. */
+        /**
+         * The broker group never stops with a fatal error, and becomes quiescent once no more
+         * commands or faults occur.
+         */
         GROUP_LIVES
     }
 

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Submits random commands, with a fixed weight for each kind. */
+/**
+ * Submits random client and administrative commands to the broker group's engine. Each kind of
+ * command has a fixed probability.
+ */
 final class Workload {
     static final int TOPICS = 5;
     private static final int GROUPS = 3;

@@ -88,7 +88,10 @@ class ClusterPlantedFaultTest {
                 proxyingMastership((real, context) -> new UnconfirmedInSyncMastership(real)));
     }
 
-    /** Treats a requested in-sync set as confirmed without waiting for the controller. */
+    /**
+     * A deliberately faulty mastership that treats a requested in-sync set as confirmed without
+     * waiting for the controller.
+     */
     private static final class UnconfirmedInSyncMastership extends ProxyMastership {
         private Consumer<GroupDecision> replica = decision -> {};
 
@@ -356,7 +359,10 @@ class ClusterPlantedFaultTest {
                 decision.members());
     }
 
-    /** Returns a bug that alters the controller's decisions before the replicas receive them. */
+    /**
+     * Returns a fault injection that alters the controller's decisions before the replicas receive
+     * them.
+     */
     private static ClusterFaults alteringDecisions(
             BiFunction<GroupDecision, ReplicaContext, GroupDecision> change) {
         return proxyingMastership(
@@ -392,8 +398,8 @@ class ClusterPlantedFaultTest {
     }
 
     /**
-     * Asserts that at least one of the first {@code SEEDS_MAX} seeds violates one of the given
-     * rules.
+     * Asserts that the simulation reports a violation of one of the given rules for at least one of
+     * the first {@code SEEDS_MAX} seeds.
      */
     private static void assertDetects(Set<Rule> rules, ClusterFaults faults) {
         assertDetects(rules, faults, ClusterPlantedFaultTest::sync);

@@ -64,8 +64,8 @@ class ClusterSimulationTest {
     }
 
     /**
-     * Creates a sync simulation. With an even seed, the group keeps accepting writes below {@code
-     * minInSync}.
+     * Creates a simulation that uses the sync strategy. With an even seed, the group keeps
+     * accepting writes when fewer than {@code minInSync} replicas are in sync.
      */
     private static ClusterSimulation sync(long seed) {
         return new ClusterSimulation(

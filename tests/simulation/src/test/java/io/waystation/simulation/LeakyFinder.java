@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** A deliberately faulty finder that returns half messages by their position. */
+/**
+ * A deliberately faulty {@link MessageFinder} whose lookup by log position exposes half
+ * (uncommitted transactional) messages.
+ */
 final class LeakyFinder implements MessageFinder {
     private final MessageFinder real;
 

@@ -66,7 +66,9 @@ class PlantedFaultTest {
         assertDetects(Rule.APPLIED_IS_COMMITTED, strategy(EarlyReplica::new));
     }
 
-    /** Reports a record as committed as soon as it is appended. */
+    /**
+     * A deliberately faulty replica that reports a record as committed as soon as it is appended.
+     */
     private static final class EarlyReplica extends ProxyReplica {
         EarlyReplica(Replica real, ReplicaContext context) {
             super(real, context);
@@ -115,7 +117,10 @@ class PlantedFaultTest {
                 });
     }
 
-    /** Hides every mastership change after the first election from the broker. */
+    /**
+     * A deliberately faulty listener that hides every mastership change after the first election
+     * from the broker.
+     */
     private static final class StepDownHidingListener extends ProxyListener {
         private Term currentTerm = Term.NONE;
 
@@ -134,11 +139,14 @@ class PlantedFaultTest {
 
         @Override
         public void onSlave(Term term, @Nullable NodeId master) {
-            // Dropping this event is the injected bug.
+            // The injected bug: the broker is not notified that the replica has become a slave.
         }
     }
 
-    /** Accepts proposals from an earlier term as if they belonged to the current one. */
+    /**
+     * A deliberately faulty replica that accepts proposals from an earlier term as if they belonged
+     * to the current one.
+     */
     private static final class StaleProposalReplica extends ProxyReplica {
         private final StepDownHidingListener listener;
         private final AtomicLong timeMs;
@@ -262,7 +270,10 @@ class PlantedFaultTest {
         assertDetects(Rule.WAITS_UNSEEN, store(real -> withState(real, new EarlyTimerTable(real))));
     }
 
-    /** Reports an earlier due time for each scheduled message. */
+    /**
+     * A deliberately faulty state table that reports each scheduled message as due earlier than it
+     * is.
+     */
     private record EarlyTimerTable(GroupStore store) implements StateTable {
         private static final byte TIMER = 'd';
         private static final int EARLY_MS = 150;
@@ -351,7 +362,10 @@ class PlantedFaultTest {
                 });
     }
 
-    /** Drops all role and commit events after the first mastership ends. */
+    /**
+     * A deliberately faulty listener that drops all role and commit events once the replica has
+     * lost mastership for the first time.
+     */
     private static final class SilentListener extends ProxyListener {
         private boolean wasMaster;
         private boolean isSilent;
@@ -416,7 +430,8 @@ class PlantedFaultTest {
                                         new ProxyListener(broker) {
                                             @Override
                                             public void onMaster(Term term) {
-                                                // Dropping this event is the injected bug.
+                                                // The injected bug: the broker is never notified
+                                                // that the replica has become master.
                                             }
                                         });
                     }
@@ -455,7 +470,10 @@ class PlantedFaultTest {
         };
     }
 
-    /** Asserts that at least one of the first {@code SEEDS_MAX} seeds violates the given rule. */
+    /**
+     * Asserts that the simulation reports a violation of the given rule for at least one of the
+     * first {@code SEEDS_MAX} seeds.
+     */
     static void assertDetects(Rule rule, Faults faults) {
         Map<Long, Rule> found = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {

@@ -55,7 +55,10 @@ class PlantedPopFaultTest {
         };
     }
 
-    /** Hides the persisted POP state from prefix scans, so that a restart loses it. */
+    /**
+     * A deliberately faulty store that hides the persisted POP state from prefix scans, so that a
+     * restart loses that state.
+     */
     private static final class PopStateHidingStore extends ProxyStore {
         PopStateHidingStore(GroupStore real) {
             super(real);
@@ -84,12 +87,12 @@ class PlantedPopFaultTest {
         return new Reply<>() {
             @Override
             public void done(Integer settled) {
-                // The reply is ignored.
+                // The test does not need the result of the command.
             }
 
             @Override
             public void refused(Refusal refusal) {
-                // The reply is ignored.
+                // The test does not need to know whether the command was refused.
             }
         };
     }

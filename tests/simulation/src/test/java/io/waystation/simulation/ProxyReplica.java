@@ -40,7 +40,10 @@ class ProxyReplica implements Replica {
         };
     }
 
-    /** Returns a strategy whose replicas notify a wrapper of the broker's listener. */
+    /**
+     * Returns a replication strategy that wraps the broker's listener with the given function
+     * before it passes the listener to each replica.
+     */
     static ReplicationStrategy withListener(
             ReplicationStrategy real, UnaryOperator<ReplicaListener> listener) {
         return withContext(

@@ -42,7 +42,8 @@ final class RecordEdit {
     }
 
     /**
-     * Renumbers the messages of each queue consecutively.
+     * Reassigns the queue offsets of the record's messages, so that they are consecutive within
+     * each queue.
      *
      * @param first maps a queue to the offset of its first message in this record
      */

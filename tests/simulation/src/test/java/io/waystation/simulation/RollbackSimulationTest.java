@@ -55,8 +55,8 @@ class RollbackSimulationTest {
     }
 
     /**
-     * A deliberately faulty strategy that never marks its replica as unverified after a restart.
-     * The controller may therefore elect a replica whose disk was rolled back.
+     * A deliberately faulty strategy that never tells the controller that a restarted replica's log
+     * may be outdated. The controller may therefore elect a replica whose disk was rolled back.
      */
     private static final class TrustingStrategy implements ReplicationStrategy {
         private final ReplicationStrategy real = new SyncStrategy();

@@ -4,11 +4,16 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/** Runs the seeds of a simulation on all cores; each run stays on one thread. */
+/**
+ * Runs a simulation for many random seeds in parallel, on all cores. Each run stays on one thread.
+ */
 public final class Seeds {
     private Seeds() {}
 
-    /** Runs seeds 1 to {@code count}, or only the one that {@code -Dsimulation.seed} names. */
+    /**
+     * Runs the simulation for seeds 1 to {@code count}, or only for the seed given by {@code
+     * -Dsimulation.seed}.
+     */
     public static <R> List<R> run(int count, LongFunction<R> simulation) {
         Long only = Long.getLong("simulation.seed");
         LongStream seeds = only == null ? LongStream.rangeClosed(1, count) : LongStream.of(only);

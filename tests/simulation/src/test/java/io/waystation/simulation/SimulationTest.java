@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Runs single groups under random faults. {@code -Dsimulation.seed=N} repeats one seed, and {@code
- * -Dsimulation.seeds=N} sets the number of seeds.
+ * Runs the simulation of a single broker group under random faults. {@code -Dsimulation.seed=N}
+ * repeats one seed, and {@code -Dsimulation.seeds=N} sets the number of seeds.
  */
 @Tag("simulation")
 class SimulationTest {

@@ -43,8 +43,9 @@ import java.util.stream.Stream;
 @ExtendWith(LogOnFailure.class)
 public abstract class ClientTest {
     /**
-     * The timeout of each wait, which only detects hangs. It spans several rebalances, because
-     * clients rebalance every 20 s and repeat a failed request only in the next round.
+     * How long a test waits for an expected condition. The limit only detects hangs. It spans
+     * several rebalances, because clients rebalance every 20 s and repeat a failed request only at
+     * the next rebalance.
      */
     protected static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -82,7 +83,7 @@ public abstract class ClientTest {
     }
 
     protected void closeClients() {
-        // Each close waits for the client's threads, so the clients are closed in parallel.
+        // Close the clients in parallel, because closing one blocks until its threads have stopped.
         try (ExecutorService executor = Executors.newCachedThreadPool()) {
             CompletableFuture.allOf(
                             connected.stream()
@@ -158,9 +159,9 @@ public abstract class ClientTest {
     }
 
     /**
-     * Commits the consumer's offsets until the server reports no lag for the test's group and
-     * topic. Clients commit without waiting for a response, so only the lag shows that consumed
-     * messages will not be redelivered.
+     * Repeatedly commits the consumer's offsets until the server reports no lag for the test's
+     * consumer group and topic. Clients commit without waiting for a response, so only a lag of
+     * zero proves that the consumed messages will not be redelivered.
      */
     protected final void awaitConsumed(RocketClient client, PushConsumer consumer) {
         Admin admin = client.admin();
@@ -173,8 +174,8 @@ public abstract class ClientTest {
     }
 
     /**
-     * Returns whether each queue is assigned to exactly one consumer and both consumers have a
-     * queue.
+     * Returns whether each queue is assigned to exactly one of the two consumers, and each consumer
+     * has at least one queue.
      */
     protected static boolean areShared(List<QueueRef> queues, PushConsumer one, PushConsumer two) {
         List<QueueRef> ofOne = one.assigned();

@@ -9,7 +9,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Runs a test with each client version, which the test takes as its parameter. */
+/**
+ * Runs a parameterized test with each RocketMQ client version. The test method takes the {@code
+ * ClientVersion} as its parameter.
+ */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest(name = "{0}")

@@ -16,7 +16,10 @@ public final class LogOnFailure implements TestExecutionExceptionHandler {
         throw failure;
     }
 
-    /** Carries the log's last lines into the report. */
+    /**
+     * An exception whose message holds the last lines of the server's log, so that they appear in
+     * the test report.
+     */
     private static final class ServerLog extends Exception {
         ServerLog(String tail) {
             super(tail, null, false, false);

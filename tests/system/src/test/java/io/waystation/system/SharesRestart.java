@@ -9,9 +9,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs the invocations of a test concurrently, so that one kill and restart serves all client
- * versions. The kill waits for the other tests of the class: do not use this where its timing
- * matters.
+ * Runs the invocations of a parameterized test concurrently, so that all client versions share one
+ * server kill and restart. The kill is delayed until the class's other running tests are ready for
+ * it. Do not use this annotation if the timing of the kill matters.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -26,7 +26,10 @@ public interface Admin extends AutoCloseable {
      */
     void putTopic(String brokerAddress, String topic, int queues, int permission);
 
-    /** Sets a consumer group's request mode for a topic to POP. Requires a 5.x client. */
+    /**
+     * Makes a consumer group consume a topic in POP mode, in which the broker tracks each delivery,
+     * instead of pull mode. Requires a 5.x client.
+     */
     void enablePop(String brokerAddress, String topic, String group);
 
     /**

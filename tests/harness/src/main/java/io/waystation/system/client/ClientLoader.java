@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * Loads one client version and the driver in an isolated class loader. Only the types in this
- * package are shared with the tests, so versions cannot conflict. Loaders are never closed, because
- * the client's threads live as long as the JVM.
+ * Loads one RocketMQ client version, together with the adapter classes of the {@code driver}
+ * package, in an isolated class loader. Only the types in this package are shared with the tests,
+ * so client versions cannot conflict. The class loaders are never closed, because the client's
+ * threads live as long as the JVM.
  */
 final class ClientLoader {
     private static final String DRIVER = "io.waystation.system.driver.";

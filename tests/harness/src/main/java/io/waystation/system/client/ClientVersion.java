@@ -31,9 +31,9 @@ public enum ClientVersion {
     }
 
     /**
-     * Creates a client that declares its zone in each request.
+     * Creates a client that sends the name of its availability zone with each request.
      *
-     * @param zone the zone name, or empty to declare none
+     * @param zone the zone name, or empty to send none
      */
     public RocketClient connect(String nameServer, String zone) {
         return connect(nameServer, Identity.inZone(zone));

@@ -16,8 +16,8 @@ public interface Producer extends AutoCloseable {
     Sent send(Outgoing message, QueueRef queue);
 
     /**
-     * Sends a message synchronously with a queue selector, which picks the queue at index {@code
-     * key % size}.
+     * Sends a message synchronously with a queue selector. The selector picks the queue whose index
+     * is {@code key} modulo the number of queues.
      */
     Sent sendSelected(Outgoing message, int key);
 
@@ -36,7 +36,10 @@ public interface Producer extends AutoCloseable {
     /** Sends a one-way message, for which the server sends no response. */
     void sendOneWay(Outgoing message);
 
-    /** Sends a scheduled message and returns its recall handle. */
+    /**
+     * Sends a scheduled message and returns the handle with which {@link #recall} can cancel its
+     * delivery.
+     */
     String sendRecallable(Outgoing message);
 
     /**

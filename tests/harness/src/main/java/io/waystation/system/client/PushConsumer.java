@@ -14,12 +14,12 @@ public interface PushConsumer extends AutoCloseable {
     void rebalance();
 
     /**
-     * Commits the offsets without waiting for a response. The client's automatic commits start only
-     * 10 s after startup.
+     * Commits this consumer's offsets without waiting for the broker's response. Tests need this
+     * because the client's automatic commits begin only 10 s after startup.
      */
     void commit();
 
-    /** Commits its offsets and leaves the group. */
+    /** Commits this consumer's offsets and leaves the consumer group. */
     @Override
     void close();
 }

@@ -13,7 +13,10 @@ import io.waystation.system.client.QueueRef;
 public record Acknowledged(
         String producer, long sequence, String msgId, QueueRef queue, long offset) {
 
-    /** Returns the unique key, which the message carries in its keys and its body. */
+    /**
+     * Returns the message's unique key, built from the producer name and sequence number. The key
+     * appears in both the message's keys and its body.
+     */
     public String key() {
         return Payload.key(producer, sequence);
     }

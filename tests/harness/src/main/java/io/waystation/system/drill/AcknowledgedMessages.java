@@ -40,9 +40,9 @@ public final class AcknowledgedMessages implements AutoCloseable {
     }
 
     /**
-     * Starts sending to a topic.
+     * Starts sending messages to a topic in the background.
      *
-     * @param options returns the client options for a list of name servers
+     * @param options a function that builds the client options from the name server addresses
      */
     public AcknowledgedMessages(
             String nameServers, String topic, Function<String, ClientOptions> options) {
@@ -74,7 +74,8 @@ public final class AcknowledgedMessages implements AutoCloseable {
     }
 
     /**
-     * Returns the messages acknowledged so far that a new client of these name servers cannot read.
+     * Returns the bodies of the acknowledged messages that are missing when a new client reads the
+     * topic through the given name servers.
      */
     public Set<String> missing(String nameServers) {
         Set<String> missing = new TreeSet<>(groupByBody.keySet());

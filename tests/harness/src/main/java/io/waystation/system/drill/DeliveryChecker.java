@@ -31,10 +31,11 @@ public final class DeliveryChecker {
     private final List<String> violations = new ArrayList<>();
 
     /**
-     * Creates a checker for one run.
+     * Creates a checker for the messages of one test run.
      *
      * @param sent the keys of all sent messages, acknowledged or not
-     * @param ordered the producers that waited for each response before they sent the next message
+     * @param ordered the names of the producers that waited for each response before they sent the
+     *     next message
      */
     public DeliveryChecker(Set<String> sent, List<Acknowledged> acknowledged, Set<String> ordered) {
         this.sent = sent;
@@ -42,7 +43,10 @@ public final class DeliveryChecker {
         this.ordered = ordered;
     }
 
-    /** Returns a description of each violation, or an empty list. */
+    /**
+     * Checks the messages that were read back, and returns a description of each violation. The
+     * list is empty if all checks pass.
+     */
     public List<String> check(List<Stored> stored) {
         violations.clear();
         checkAcknowledged(stored);

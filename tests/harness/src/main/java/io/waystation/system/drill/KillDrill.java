@@ -29,14 +29,14 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Runs producers and a consumer against a server while faults are injected. The usual fault is a
- * kill and restart at random times that a seed determines. Afterwards, checks the acknowledged
+ * A fault-injection test that runs producers and a consumer against a server. By default, it kills
+ * and restarts the server at seeded random times. Afterwards, it verifies the acknowledged
  * messages, the consumed messages and the committed offsets. Not thread-safe.
  */
 public final class KillDrill {
     /**
-     * The consumer's offset commit interval. A committed offset may move back by at most the
-     * progress made in this time.
+     * The interval between the consumer's offset commits. The drill tolerates a committed offset
+     * moving backwards by at most the number of messages consumed in one interval.
      */
     public static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
@@ -53,7 +53,8 @@ public final class KillDrill {
     private static final Duration CHECK_SLACK = Duration.ofMillis(500);
 
     /**
-     * The default send timeout. It is short because requests in flight at a kill get no response.
+     * The producers' default send timeout. It is short because requests that are in flight when the
+     * server is killed get no response.
      */
     private static final int SEND_TIMEOUT_MS = 5_000;
 
@@ -76,7 +77,8 @@ public final class KillDrill {
      * Creates a drill with the default send timeout.
      *
      * @param server a running server, which the drill leaves running
-     * @param whileDown runs after each kill or stop; the checks must detect any damage that it does
+     * @param whileDown an action to run each time the server has been killed or stopped; if the
+     *     action damages the server's data, the drill must detect that
      */
     public KillDrill(MessageServer server, long seed, Runnable whileDown) {
         this(server, seed, whileDown, SEND_TIMEOUT_MS);
@@ -125,9 +127,10 @@ public final class KillDrill {
     }
 
     /**
-     * Starts the consumer, and then the producers. The producers start only after the group's first
-     * offset commit, so that the faults cannot end before an offset has been sampled. All producers
-     * start at the same time, so that a small disk does not fill up before the faults begin.
+     * Starts the consumer, and then the producers. The producers start only after the consumer
+     * group's first offset commit, which guarantees at least one offset sample before the fault
+     * injection ends. All producers start at the same time, so that a small disk does not fill up
+     * before the first fault.
      */
     private Load start(List<RocketClient> clients) {
         List<QueueRef> queues = createTopic(clients.getFirst());
@@ -210,8 +213,8 @@ public final class KillDrill {
     }
 
     /**
-     * Waits until the group has consumed all messages acknowledged so far. Times out only if it
-     * stops making progress.
+     * Waits until the consumer group has consumed all messages acknowledged so far. The wait times
+     * out only if consumption stops making progress.
      */
     public void awaitConsumed() {
         Set<String> missing = new HashSet<>();
@@ -305,8 +308,8 @@ public final class KillDrill {
     }
 
     /**
-     * Retries a read until it succeeds or the timeout expires, because the server may still be
-     * recovering from a fault.
+     * Retries a read from the server until it succeeds or the timeout expires, because the server
+     * may still be recovering from a fault.
      */
     private static <T> T retryRead(Supplier<T> read) {
         long startNs = System.nanoTime();

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /**
- * Producers that send continuously while the server is up, never resend a message, and record each
- * result in a {@link Ledger}.
+ * A set of producers that generate test load. They send continuously while the server is up, never
+ * resend a message, and record each result in a {@link Ledger}.
  */
 final class Load {
     private static final int IN_FLIGHT_MAX = 64;

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Two linked sites of real nodes, operated only through the command line. */
+/**
+ * A disaster recovery setup on this machine: two clusters (sites) of node processes, one mirroring
+ * the other. Tests operate it only through the command line.
+ */
 public final class LocalSites implements AutoCloseable {
     private final Path directory;
 
@@ -41,19 +44,25 @@ public final class LocalSites implements AutoCloseable {
         return directory.resolve(node);
     }
 
-    /** Runs a command on a node. */
+    /**
+     * Runs a {@code waystation} command against the named node, and returns its exit code and
+     * output.
+     */
     public CommandLine.Outcome run(String node, String command) {
         return CommandLine.runOnNode(home(node), command.split(" "));
     }
 
-    /** Runs a command, which must succeed, on a node and returns its JSON. */
+    /**
+     * Runs a {@code waystation} command against the named node, and returns its parsed JSON output.
+     * The command must succeed.
+     */
     public JsonNode json(String node, String command) throws IOException {
         return ThreeNodes.JSON.readTree(output(run(node, command + " --json --timeout 180")));
     }
 
     /**
-     * Waits until a node reports, for every broker group, the given primary site, the given link
-     * state and no replication lag.
+     * Waits until the node's {@code dr status} output shows the given primary site, the given state
+     * of the link between the sites, and no replication lag for every broker group.
      */
     public void await(String node, String primary, String state) {
         Awaitility.await()

@@ -43,8 +43,8 @@ public final class MasterRoutes {
     }
 
     /**
-     * Waits until the client has routes to at least {@code groups} masters, and each of those
-     * brokers reports that it is a master.
+     * Waits until the client has routes to the masters of at least {@code groups} broker groups,
+     * and each of those brokers confirms that it is the master.
      */
     public static void await(Waystation client, int groups) {
         Awaitility.await("routes to the masters of " + groups + " groups")

@@ -13,12 +13,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Records samples of a consumer group's committed offsets and the times of server kills, and checks
- * how far the offsets move back. Thread-safe.
+ * Records samples of a consumer group's committed offsets and the times at which the server was
+ * killed. Checks that no committed offset moves too far backwards. Thread-safe.
  *
- * <p>An offset may move back by the progress made in the last commit interval, but no further. This
- * is allowed because a kill can lose the latest commits. Even without a kill, the client's periodic
- * commits and the commits in its pull requests can arrive out of order.
+ * <p>An offset may move backwards by the number of messages consumed in the last commit interval,
+ * but no further. This is allowed because killing the server can lose the latest commits. Even
+ * without that, the client's periodic commits and the commits in its pull requests can arrive out
+ * of order.
  */
 public final class OffsetTimeline {
     private final List<Sample> samples = new ArrayList<>();
@@ -27,12 +28,13 @@ public final class OffsetTimeline {
     /** An offset that the server reported at some time between {@code fromNs} and {@code toNs}. */
     private record Sample(QueueRef queue, long fromNs, long toNs, long offset) {}
 
-    /** A server kill at some time between {@code fromNs} and {@code toNs}. */
+    /** Records that the server was killed at some time between {@code fromNs} and {@code toNs}. */
     private record Kill(long fromNs, long toNs) {}
 
     /**
-     * Records an offset with the times of its request and response. The response time determines
-     * the sample's age, so a slow response cannot cause a false violation.
+     * Records a committed offset, with the times at which the offset query was sent and answered.
+     * The sample's age is measured from the response, so that a slow response cannot cause a false
+     * violation.
      */
     public synchronized void sample(QueueRef queue, long fromNs, long toNs, long offset) {
         samples.add(new Sample(queue, fromNs, toNs, offset));
@@ -50,7 +52,10 @@ public final class OffsetTimeline {
         return samples.size();
     }
 
-    /** Returns a violation for each queue whose offset moved back too far. */
+    /**
+     * Returns a violation for each queue whose committed offset moved backwards by more than the
+     * progress of one commit interval.
+     */
     public synchronized List<String> check(Duration commitInterval) {
         Map<QueueRef, List<Sample>> queues =
                 samples.stream()

@@ -25,7 +25,7 @@ public final class Runbook {
 
     private Runbook() {}
 
-    /** Returns the commands of the table, by symptom. */
+    /** Returns the recovery commands listed in {@code docs/recovery.md}, keyed by symptom. */
     public static Map<String, String> rows() {
         Map<String, String> rows = new LinkedHashMap<>();
         try (Stream<String> lines = Files.lines(Locations.root().resolve("docs/recovery.md"))) {
@@ -40,10 +40,10 @@ public final class Runbook {
     }
 
     /**
-     * Returns the arguments of a row's command.
+     * Returns the command-line arguments of the recovery command for a symptom.
      *
-     * @param symptom text that occurs in the symptom of exactly one row
-     * @param values for the command's upper-case placeholders, in order
+     * @param symptom text that occurs in the symptom column of exactly one table row
+     * @param values the values that replace the command's upper-case placeholders, in order
      */
     public static String[] command(String symptom, Object... values) {
         List<String> commands =

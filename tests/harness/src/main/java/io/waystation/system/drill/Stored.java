@@ -3,7 +3,7 @@ package io.waystation.system.drill;
 import io.waystation.system.client.QueueRef;
 import io.waystation.system.client.Received;
 
-/** A message that was read back. */
+/** A message that a test read back from the server in order to verify it. */
 public record Stored(String key, String msgId, QueueRef queue, long offset, boolean bodyIntact) {
 
     /**

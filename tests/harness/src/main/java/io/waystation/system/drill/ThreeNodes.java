@@ -152,8 +152,8 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Waits until every replica in the cluster plan replicates from its master, and the given node
-     * reports all groups as {@linkplain #awaitStable stable}.
+     * Waits until every replica that the cluster was created with replicates from its master. Then
+     * waits until the given node reports all broker groups as {@linkplain #awaitStable stable}.
      */
     public void awaitInSync(String node) {
         cluster.awaitInSync(LIMIT);
@@ -174,7 +174,9 @@ public final class ThreeNodes implements AutoCloseable {
         }
     }
 
-    /** Waits until every name server routes to the masters of this many groups. */
+    /**
+     * Waits until every name server has routes to the masters of the given number of broker groups.
+     */
     public void awaitRoutes(int groups) {
         MasterRoutes.await(
                 cluster.nameServers(),

@@ -4,7 +4,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Blocks the load threads while the server is down. Thread-safe. */
+/** Blocks the threads that generate test load while the server is down. Thread-safe. */
 final class UpGate {
     private static final long BACKOFF_NS = 20_000_000;
 
@@ -23,7 +23,9 @@ final class UpGate {
         }
     }
 
-    /** Releases all waiting threads permanently, so that the load stops. */
+    /**
+     * Tells all load-generating threads to stop, and wakes those that are waiting for the server.
+     */
     void end() {
         lock.lock();
         try {
@@ -34,7 +36,10 @@ final class UpGate {
         }
     }
 
-    /** Waits until the server is up. Returns false if the load must stop. */
+    /**
+     * Waits until the server is up. Returns false if {@link #end} was called, in which case the
+     * calling thread must stop.
+     */
     boolean awaitUp() {
         lock.lock();
         try {

@@ -31,15 +31,16 @@ final class Calls {
         T run() throws Exception;
     }
 
-    /** A call without a result. */
+    /** A client call that returns no result and may throw any exception. */
     interface Action {
         void run() throws Exception;
     }
 
     /**
-     * Runs a call, and retries it if it timed out waiting for the client's route lock. On a busy
-     * machine the background route refresh can hold the lock for that long, and the call then fails
-     * as if the topic did not exist. The retry is safe because nothing was sent.
+     * Runs a client call, and retries it if it timed out waiting for the lock on the client's route
+     * table. On a busy machine, the background route refresh can hold that lock past the timeout.
+     * The call then fails as if the topic did not exist. The retry is safe because nothing was
+     * sent.
      */
     static <T> T get(Call<T> call) {
         for (int i = 1; ; i++) {

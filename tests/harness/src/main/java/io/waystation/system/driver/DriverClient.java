@@ -76,12 +76,13 @@ final class DriverClient implements RocketClient {
         @Override
         public void doAfterResponse(
                 String address, RemotingCommand request, RemotingCommand response) {
-            // Responses carry no zone information.
+            // There is nothing to do, because only requests carry the zone.
         }
     }
 
     /**
-     * Applies the common settings. A unique instance name gives each client its own connections.
+     * Sets the name server address, polling intervals and timeout that all test clients use. Also
+     * sets a unique instance name, which gives each client its own connections.
      */
     static void configure(ClientConfig client, String nameServer) {
         client.setNamesrvAddr(nameServer);

@@ -8,8 +8,8 @@ import org.apache.rocketmq.common.MQVersion;
 import java.util.function.BiFunction;
 
 /**
- * The driver's entry point, which is loaded by name for each client version. It creates a client
- * from a name server address and an {@link Identity}.
+ * The entry point of the {@code driver} package, loaded by reflection for each RocketMQ client
+ * version. It creates a client from a name server address and an {@link Identity}.
  */
 public final class DriverFactory implements BiFunction<String, Identity, RocketClient> {
 

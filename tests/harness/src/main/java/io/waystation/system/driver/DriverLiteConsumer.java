@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Implements {@link LiteConsumer} with {@link DefaultLitePullConsumer}. */
-@SuppressWarnings("deprecation") // Client 4.9 lacks the replacement for commitSync.
+@SuppressWarnings("deprecation") // The deprecated commitSync is used because client 4.9 lacks its
+// replacement.
 final class DriverLiteConsumer implements LiteConsumer {
     private final DefaultLitePullConsumer consumer;
 

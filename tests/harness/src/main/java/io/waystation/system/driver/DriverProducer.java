@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link Producer} with {@link DefaultMQProducer}. */
-@SuppressWarnings("deprecation") // Only deprecated methods expose the admin timeout.
+@SuppressWarnings("deprecation") // The timeout of queue and offset queries can be set only through
+// deprecated methods.
 final class DriverProducer implements Producer {
     private final DefaultMQProducer producer;
 

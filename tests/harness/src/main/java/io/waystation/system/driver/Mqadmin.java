@@ -34,11 +34,11 @@ final class Mqadmin {
     private Mqadmin() {}
 
     /**
-     * Runs a command and returns its output. Standard output and error are redirected for the whole
-     * JVM while it runs.
+     * Runs an {@code mqadmin} command and returns its output. Standard output and error are
+     * redirected for the whole JVM while it runs.
      *
-     * @param hook signs requests; version 4.9.8 instead creates its own hook from the credentials
-     *     file
+     * @param hook the RPC hook that signs requests; version 4.9.8 instead creates its own hook from
+     *     the credentials file
      * @param keys the path of the client user's credentials file, or empty for none
      */
     static String run(String nameServer, @Nullable RPCHook hook, String keys, String... command) {
@@ -60,7 +60,10 @@ final class Mqadmin {
         return printed.toString(StandardCharsets.UTF_8);
     }
 
-    /** Prepares the tools' home directory, from which they load the credentials automatically. */
+    /**
+     * Prepares the home directory of RocketMQ's admin tools, which load the credentials file from
+     * there automatically.
+     */
     private static Path home(String keys) {
         Path home = Path.of(System.getProperty("user.home"), "tools");
         Path logging = home.resolve("conf/logback_tools.xml");

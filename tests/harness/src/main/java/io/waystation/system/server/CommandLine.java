@@ -23,8 +23,8 @@ public final class CommandLine {
     private CommandLine() {}
 
     /**
-     * Lazily loads the installed command once, in a separate class loader that isolates it from the
-     * test classes.
+     * Holds the entry point of the installed {@code waystation} command. It is loaded on first use,
+     * in a separate class loader that isolates it from the test classes.
      */
     private static final class Installed {
         static final Method EXECUTE = load();
@@ -51,14 +51,15 @@ public final class CommandLine {
     public record Outcome(int code, String out, String err) {}
 
     /**
-     * Runs the command in a new process with the given standard input, and waits for it to exit.
+     * Runs {@code waystation} in a new process with the given standard input, and waits for it to
+     * exit.
      */
     public static Outcome run(String input, String... arguments)
             throws IOException, InterruptedException {
         return run(Map.of(), input, arguments);
     }
 
-    /** Runs the command in a new process with additional environment variables. */
+    /** Runs {@code waystation} in a new process with additional environment variables. */
     public static Outcome run(Map<String, String> environment, String input, String... arguments)
             throws IOException, InterruptedException {
         return run(List.of(), environment, input, arguments);
@@ -74,7 +75,7 @@ public final class CommandLine {
         return new ProcessBuilder(command).start().waitFor() == 0;
     }
 
-    /** Runs the command as root of a new user and network namespace. */
+    /** Runs {@code waystation} as root in a new Linux user and network namespace. */
     public static Outcome runInNetworkNamespace(String... arguments)
             throws IOException, InterruptedException {
         return run(NEW_NETWORK_NAMESPACE, Map.of(), "", arguments);
@@ -100,8 +101,8 @@ public final class CommandLine {
     }
 
     /**
-     * Runs the command in this JVM, which saves almost a second of process startup per command.
-     * Commands that read standard input are not supported.
+     * Runs a {@code waystation} command in this JVM, which saves almost a second of process startup
+     * per command. Commands that read standard input are not supported.
      */
     public static Outcome runInProcess(String... arguments) {
         StringWriter out = new StringWriter();
@@ -117,7 +118,9 @@ public final class CommandLine {
         }
     }
 
-    /** Runs the command in this JVM against the node with the given home directory. */
+    /**
+     * Runs a {@code waystation} command in this JVM against the node with the given home directory.
+     */
     public static Outcome runOnNode(Path home, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.addAll(List.of("--home", home.toString()));

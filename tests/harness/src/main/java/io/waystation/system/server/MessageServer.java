@@ -57,7 +57,7 @@ public interface MessageServer extends AutoCloseable {
     /** Returns the server's data directory. */
     Path directory();
 
-    /** Returns the last lines of the server's output. */
+    /** Returns the last lines of the server's standard output and error. */
     String logTail();
 
     /** Kills the server with SIGKILL and restarts it with the same data and ports. */
@@ -66,7 +66,7 @@ public interface MessageServer extends AutoCloseable {
         start();
     }
 
-    /** Kills the processes immediately. */
+    /** Kills the server's processes immediately. */
     @Override
     void close();
 }

@@ -24,7 +24,8 @@ final class NodeStarts {
     private final Map<Path, Long> counted = new HashMap<>();
 
     /**
-     * Returns the number of node starts below these directories that no earlier call has counted.
+     * Returns the number of node starts recorded in the log files under the given directories,
+     * excluding starts that an earlier call counted.
      */
     long countNew(Collection<Path> directories) throws IOException {
         long starts = 0;

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 
 /** Reads the CPU time, memory use and open files of a server's processes from {@code /proc}. */
 public final class ProcessCost {
-    /** USER_HZ is 100 on every Linux that Java runs on. */
+    /**
+     * The unit of the CPU times in /proc (USER_HZ), which is 100 ticks per second on every Linux
+     * that Java runs on.
+     */
     private static final double TICKS_PER_SECOND = 100;
 
     private static final int USER_TIME = 11;
@@ -24,7 +27,7 @@ public final class ProcessCost {
         this.pids = pids;
     }
 
-    /** Returns the total user and system CPU time of all the processes. */
+    /** Returns the total user and system CPU time of the server's processes, in seconds. */
     public double cpuSeconds() {
         return pids.get().stream().mapToDouble(ProcessCost::cpuSeconds).sum();
     }

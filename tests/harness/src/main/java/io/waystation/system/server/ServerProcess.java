@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * A server's operating-system process and its descendants. The output is written to a log file and
- * scanned for the ready message. Processes that are still running when this JVM exits are killed.
+ * scanned for the line that reports a completed startup. Processes that are still running when this
+ * JVM exits are killed.
  */
 final class ServerProcess {
     private static final Set<ServerProcess> RUNNING = ConcurrentHashMap.newKeySet();
@@ -46,7 +47,10 @@ final class ServerProcess {
         this.process = process;
     }
 
-    /** The command, environment, working directory and ready message of a process. */
+    /**
+     * Describes how to start a process: its command, environment and working directory, and the
+     * output pattern that indicates a completed startup.
+     */
     record Launch(
             String name,
             List<String> command,
@@ -79,7 +83,10 @@ final class ServerProcess {
         }
     }
 
-    /** Waits for the ready message in the output. Kills the process if the wait fails. */
+    /**
+     * Waits until the process's output reports a completed startup. Kills the process if the wait
+     * fails.
+     */
     Matcher awaitReady(Duration timeout) {
         try {
             return ready.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

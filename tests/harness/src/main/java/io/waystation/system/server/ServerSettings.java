@@ -55,7 +55,10 @@ public record ServerSettings(
                 autoCreateTopic, flush, shipped, smallFiles, newExtra, jvmFlags, commandPrefix);
     }
 
-    /** Returns a copy without the console and its HTTP API, which shortens startup. */
+    /**
+     * Returns a copy of these settings that disables the web console and its HTTP API, which
+     * shortens startup.
+     */
     public ServerSettings withoutConsole() {
         return ServerKind.chosen() == ServerKind.WAYSTATION
                 ? with(

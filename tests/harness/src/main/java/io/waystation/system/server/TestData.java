@@ -15,10 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * A JUnit extension that deletes the node directories of a test class that has passed, and keeps
- * those of a failed class for their logs. It also prints each class's number of node starts for
- * {@code tests/times}. JUnit loads it as a service. Test classes must run one at a time.
- * Thread-safe.
+ * A JUnit extension that deletes the node directories of a test class if the class passed. If it
+ * failed, the directories are kept for their logs. The extension also prints how many nodes each
+ * class started, for the {@code tests/times} report. JUnit loads it as a service. Test classes must
+ * run one at a time. Thread-safe.
  */
 public final class TestData implements TestWatcher, AfterAllCallback {
     private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();

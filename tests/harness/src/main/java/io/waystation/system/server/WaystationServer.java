@@ -46,7 +46,10 @@ final class WaystationServer implements MessageServer {
     private @Nullable ServerProcess process;
     private final int nameServerPort = FreePorts.allocate(4);
 
-    /** The broker port. The offset leaves room for the VIP port, which is this port minus 2. */
+    /**
+     * The broker port. The gap above the name server port leaves room for RocketMQ's VIP channel,
+     * which uses the broker port minus 2.
+     */
     private final int brokerPort = nameServerPort + 3;
 
     private String group = "";
@@ -96,11 +99,17 @@ final class WaystationServer implements MessageServer {
         }
     }
 
-    /** Returns immediately, because any offset that a client can read is already in the log. */
+    /**
+     * Returns immediately, because Waystation writes a consumer offset to its log before any client
+     * can read that offset.
+     */
     @Override
     public void awaitOffsetsPersisted() {}
 
-    /** Waits for the size limit of {@link ServerSettings#withSmallFiles()} to take effect. */
+    /**
+     * Waits until size-based retention has deleted the old messages. The size limit comes from
+     * {@link ServerSettings#withSmallFiles()}.
+     */
     @Override
     public void expire(BooleanSupplier isDone) {
         Awaitility.await().atMost(EXPIRY_TIMEOUT).until(isDone::getAsBoolean);

@@ -49,7 +49,10 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Generates an input for a name server or broker on which the given topic exists. */
+    /**
+     * Generates a random malformed input for a name server or broker. The given topic must exist on
+     * that server.
+     */
     public static BadInput next(RandomGenerator random, String topic) {
         return switch (random.nextInt(14)) {
             case 0 -> expectingClose("wrong frame length", wrongLength(random));
@@ -125,7 +128,8 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
     }
 
     private static byte[] brokenBinary(RandomGenerator random) {
-        // The declared length of the remark exceeds the rest of the header.
+        // Builds a binary header whose remark field declares a length that exceeds the rest of the
+        // header.
         ByteBuffer header = ByteBuffer.allocate(21 + random.nextInt(50));
         header.putShort((short) SEND_V2).put((byte) 0).putShort((short) 1).putInt(1).putInt(0);
         header.putInt(1000 + random.nextInt(1 << 20));
@@ -224,8 +228,8 @@ public record BadInput(String kind, ByteBuffer bytes, Set<Integer> codes, boolea
             byte[] large = new byte[BODY_BYTES_MAX + 1 + random.nextInt(1 << 20)];
             return expectingError("oversized body", frame(SEND_V2, fields, large));
         }
-        // Servers store a body without decompressing it, so only the consumer detects the
-        // corruption.
+        // Flag the random body as compressed. Servers store a body without decompressing it, so
+        // only the consumer detects that it is corrupt.
         fields.put("f", Integer.toString(COMPRESSED | random.nextInt(8) << 8));
         byte[] noise = bytes(random, 1 + random.nextInt(5000));
         return expectingResponse(

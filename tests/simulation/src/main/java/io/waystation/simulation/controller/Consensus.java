@@ -51,7 +51,10 @@ final class Consensus {
         return commands.get(number);
     }
 
-    /** Registers an observer that is called for each confirmed command. */
+    /**
+     * Registers an observer that is called for each committed command that the controller's state
+     * machine accepts.
+     */
     void observe(Consumer<ControllerCommand> observer) {
         observers.add(observer);
     }

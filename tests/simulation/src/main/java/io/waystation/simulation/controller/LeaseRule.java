@@ -7,8 +7,8 @@ import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Mastership;
 
 /**
- * Computes a node's lease expiry. Any implementation other than {@link #REAL} is a bug injected by
- * a test.
+ * Computes when a master's lease expires. Any implementation other than {@link #REAL} is a bug
+ * injected by a test.
  */
 public interface LeaseRule {
     /** The product's own lease computation. */

@@ -83,7 +83,10 @@ public final class SimulatedController {
         return consensus.state();
     }
 
-    /** Registers an observer that is called immediately after each confirmed command. */
+    /**
+     * Registers an observer that is called immediately after each committed command that the
+     * controller's state machine accepts.
+     */
     public void observe(Consumer<ControllerCommand> observer) {
         consensus.observe(observer);
     }
@@ -192,7 +195,7 @@ public final class SimulatedController {
         return members;
     }
 
-    /** Returns all nodes that the voters can send to. */
+    /** Returns all nodes to which the controller's voters can send messages. */
     Set<NodeId> nodes() {
         Set<NodeId> nodes = new TreeSet<>(voters.keySet());
         nodes.addAll(joined.keySet());

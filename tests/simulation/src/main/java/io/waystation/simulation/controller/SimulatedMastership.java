@@ -72,12 +72,18 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         return replica == null ? null : replica.latest;
     }
 
-    /** Returns whether the replica has reported that it caught up with a master. */
+    /**
+     * Returns whether the replica has reported to the controller that it has caught up with a
+     * master.
+     */
     public boolean isVerified() {
         return replica != null && replica.isVerified;
     }
 
-    /** Returns the configuration document as an operator on this node accesses it. */
+    /**
+     * Returns the interface through which an operator on this node reads and changes the cluster
+     * configuration.
+     */
     public ConfigurationDocument configuration() {
         return real.configuration();
     }
@@ -87,7 +93,10 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         return real.admin();
     }
 
-    /** Returns whether the replica considers itself master with a valid lease. */
+    /**
+     * Returns whether the replica is master and holds a valid lease, according to its own local
+     * state.
+     */
     public boolean holdsLease() {
         return replica != null && replica.holdsLease();
     }

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The simulated environment of one voter. It applies committed commands after a random lag. */
+/**
+ * One simulated controller voter. It provides the real voter logic with a clock, disk and network,
+ * and applies committed commands after a random delay.
+ */
 final class SimulatedVoter implements VoterPorts, Membership {
     private static final int TICK_NS = 15_000_000;
     private static final int LAG_ONE_IN = 5;
@@ -28,8 +31,9 @@ final class SimulatedVoter implements VoterPorts, Membership {
     private final SimulatedController controller;
     private final DriftingClock clock;
 
-    // These fields model the voter's disk: its applied state, and the group versions at which it
-    // has agreed to an election.
+    // These fields model the voter's disk. They hold the applied controller state and, for each
+    // broker group, the version of the group's record at which the voter agreed to a master
+    // election.
     private ControllerState state = ControllerState.EMPTY;
     private int applied;
     private final Map<GroupName, Long> agreed = new TreeMap<>();

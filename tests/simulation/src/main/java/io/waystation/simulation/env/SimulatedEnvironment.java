@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The clock, randomness and executors of one simulated node incarnation. Not thread-safe. */
+/**
+ * Provides the clock, random numbers and executors of a simulated node, from the node's start until
+ * its crash or stop. Not thread-safe.
+ */
 public final class SimulatedEnvironment implements NodeEnvironment {
     private final EventLoop loop;
     private final NodeClock clock;

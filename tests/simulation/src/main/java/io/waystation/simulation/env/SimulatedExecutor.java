@@ -58,7 +58,8 @@ final class SimulatedExecutor implements SerialExecutor {
                 delayNs,
                 () -> {
                     if (!isClosed && !isCancelled[0]) {
-                        // A scheduled task is queued even if the queue is full.
+                        // Unlike execute(), a delayed task that becomes due bypasses the queue's
+                        // capacity limit.
                         tasks.addLast(() -> runUnlessCancelled(task, isCancelled));
                         if (!isStepping) {
                             isStepping = true;

@@ -66,7 +66,7 @@ public final class SimulatedNetwork {
     /**
      * Removes a node's process from the network.
      *
-     * @param isSilent whether the machine fails too, so that its peers notice only after a
+     * @param isSilent true to simulate a machine failure, which peers detect only after a
      *     keep-alive timeout
      */
     public void unplug(NodeId node, boolean isSilent) {

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The reference log for the checkers: all committed frames, in order. It stands in for the group's
- * other replicas, so it survives crashes. Only an unclean election removes frames.
+ * The reference log against which the invariants are checked. It contains all committed frames, in
+ * order. It represents the data on the group's other replicas, so it survives crashes. Only an
+ * unclean election removes frames.
  */
 public final class CommittedLog {
     private final List<LogFrame> frames = new ArrayList<>();
@@ -77,7 +78,10 @@ public final class CommittedLog {
         return term;
     }
 
-    /** Commits the frames of a log up to an index. */
+    /**
+     * Marks the frames of a replica's log up to the given index as committed, by copying the new
+     * ones into this reference log.
+     */
     public void commit(MessageLog log, long index) {
         for (long next = lastIndex() + 1; next <= index; next++) {
             LogFrame frame = log.read(next);

@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One run of a {@link DelayedStrategy} replica. It counts its role changes, so that it can
- * recognize and ignore late callbacks from an earlier role, such as fsync completions and timers.
+ * The replica that {@link DelayedStrategy} creates each time its node starts. It counts its role
+ * changes, so that it can recognize and ignore late callbacks from an earlier role, such as fsync
+ * completions and timers.
  */
 final class DelayedReplica implements Replica {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedReplica.class);
@@ -144,8 +145,8 @@ final class DelayedReplica implements Replica {
     }
 
     /**
-     * Notifies the engine in order, but occasionally late, so that several notifications arrive
-     * together.
+     * Delivers a notification to the group's engine. Notifications keep their order but are
+     * occasionally delayed, so that several arrive together.
      */
     private void notifyEngine(Runnable notification) {
         long delayNs =
@@ -198,8 +199,9 @@ final class DelayedReplica implements Replica {
     }
 
     /**
-     * Simulates a period in which another node is master. At random, nothing happens, part of the
-     * uncommitted tail is committed, or this replica receives that master's records.
+     * Simulates a period in which another node is master. One of three outcomes is chosen at
+     * random: nothing happens, some of this replica's uncommitted frames are committed, or this
+     * replica receives the other master's records.
      */
     private void simulateOtherMaster() {
         switch (random.nextInt(4)) {
@@ -215,8 +217,8 @@ final class DelayedReplica implements Replica {
     }
 
     /**
-     * Becomes the slave of a simulated master, whose frames replace the uncommitted tail.
-     * Committing one of its frames commits all earlier frames.
+     * Makes this replica the slave of a simulated master, whose frames replace this replica's
+     * uncommitted frames. Committing one of that master's frames also commits all earlier frames.
      */
     private void followOtherMaster() {
         truncateTail();

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A single-replica strategy that imitates the behavior of a replicated group at random. Commits
- * arrive late and in batches, and mastership is lost and regained under a new term. After such a
- * loss, the uncommitted log tail may be truncated fully or partly, committed late, or replaced by
- * another master's records.
+ * A single-replica test strategy that randomly imitates the behavior of a replicated group. Commits
+ * arrive late and in batches, and the replica loses mastership and regains it in a new term. After
+ * losing mastership, its uncommitted log entries may be truncated fully or partly, committed late,
+ * or replaced by another master's records.
  */
 public final class DelayedStrategy implements ReplicationStrategy {
     private final EventLoop loop;

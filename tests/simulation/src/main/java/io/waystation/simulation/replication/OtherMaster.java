@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface OtherMaster {
 
-    /** Writes no records. */
+    /** A simulated master that never writes a record. */
     OtherMaster NONE = position -> null;
 
     /**

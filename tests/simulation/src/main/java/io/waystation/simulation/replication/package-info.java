@@ -1,4 +1,7 @@
-/** The {@code delayed} test strategy, which delays commits and loses uncommitted log tails. */
+/**
+ * The {@code delayed} replication strategy for tests, which delays commits and discards uncommitted
+ * log entries.
+ */
 @NullMarked
 package io.waystation.simulation.replication;
 

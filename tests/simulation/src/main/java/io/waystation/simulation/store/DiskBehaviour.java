@@ -11,7 +11,10 @@ public interface DiskBehaviour {
      */
     void force(Runnable onDurable);
 
-    /** Returns whether the tables should be checkpointed now. */
+    /**
+     * Returns whether the simulated store should checkpoint its applied state now, which makes that
+     * state survive a crash.
+     */
     boolean checkpoints();
 
     /** Returns whether a read is served from memory. */

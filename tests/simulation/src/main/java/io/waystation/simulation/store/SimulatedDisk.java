@@ -66,7 +66,10 @@ final class SimulatedDisk {
         lastTerm = frame.term();
     }
 
-    /** Marks the remaining frames up to the given append sequence number as durable. */
+    /**
+     * Marks as durable all frames that are still in the log and whose append sequence number is at
+     * most {@code number}.
+     */
     void markDurable(long number) {
         for (StoredFrame frame : frames.reversed()) {
             if (frame.number() <= number) {

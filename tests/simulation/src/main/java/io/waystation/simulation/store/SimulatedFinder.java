@@ -8,7 +8,10 @@ import java.util.NavigableMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** Looks up messages that are applied and not trimmed. */
+/**
+ * Looks up messages in the simulated store. It finds only messages that have been applied and that
+ * retention has not deleted.
+ */
 final class SimulatedFinder implements MessageFinder {
     private final Tables tables;
 

@@ -96,8 +96,8 @@ final class SimulatedQueueIndex implements QueueIndex {
     }
 
     /**
-     * Passes a copy of the message to the sink and overwrites it afterwards, because the buffer is
-     * valid only during the call.
+     * Passes a copy of the message to the sink, and overwrites the copy afterwards. This exposes
+     * sinks that keep the buffer, which is valid only during the call.
      */
     static boolean deliver(StoredMessage message, MessageSink sink) {
         byte[] bytes = message.message().clone();

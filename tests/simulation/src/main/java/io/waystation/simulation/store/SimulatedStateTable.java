@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.Map;
 
-/** A read view of the applied state. */
+/**
+ * A read-only view of the key-value state that the simulated store has built by applying its log.
+ */
 final class SimulatedStateTable implements StateTable {
     private final Tables tables;
 

@@ -4,9 +4,9 @@ import io.waystation.spi.log.BatchRecord;
 
 import org.jspecify.annotations.Nullable;
 
-/** Observes the operations on a store so that they can be checked. */
+/** A callback through which invariant checkers observe the operations on a simulated store. */
 @FunctionalInterface
 public interface StoreObserver {
-    /** Called before a frame is applied. */
+    /** Called before the store applies a log frame to its state. */
     void applying(long index, @Nullable BatchRecord record);
 }

@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
  * @param number the append sequence number, which is never reused
  * @param position the position at which the frame's record starts, or would start if it had one
  */
-@SuppressWarnings("ArrayRecordComponent") // Safe: equals() is never called on this record.
+@SuppressWarnings("ArrayRecordComponent") // The array component is safe, because equals() is never
+// called on this record.
 record StoredFrame(
         long number, long index, Term term, FrameKind kind, byte[] payload, long position) {
 
@@ -20,7 +21,10 @@ record StoredFrame(
         return kind == FrameKind.RECORD ? position + payload.length : position;
     }
 
-    /** Returns a copy that the reader may safely modify. */
+    /**
+     * Converts this frame to a {@link LogFrame} with a copy of the payload, which the caller may
+     * safely modify.
+     */
     LogFrame toLogFrame() {
         return new LogFrame(index, term, kind, ByteBuffer.wrap(payload.clone()));
     }

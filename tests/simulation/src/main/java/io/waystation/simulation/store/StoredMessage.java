@@ -1,12 +1,13 @@
 package io.waystation.simulation.store;
 
 /**
- * An applied message.
+ * A message that the simulated store has applied from its log.
  *
  * @param position the log position of the message's entry
- * @param message the message's bytes in the stored layout
+ * @param message the message in the binary format in which it is stored
  */
-@SuppressWarnings("ArrayRecordComponent") // Safe: equals() is never called on this record.
+@SuppressWarnings("ArrayRecordComponent") // The array component is safe, because equals() is never
+// called on this record.
 record StoredMessage(
         long offset,
         long position,

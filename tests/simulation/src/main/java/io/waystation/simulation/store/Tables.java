@@ -23,7 +23,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The applied state and messages of a simulated store. An undo log lets a simulated crash revert
- * the changes since the last checkpoint. Trimming only hides messages and never removes them.
+ * the changes since the last checkpoint. Trimming the log for retention only hides messages and
+ * never removes them.
  */
 final class Tables {
     private static final int NEVER = -1;

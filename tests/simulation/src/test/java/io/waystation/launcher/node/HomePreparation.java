@@ -5,7 +5,10 @@ import io.waystation.launcher.home.Home;
 
 import java.io.IOException;
 
-/** Runs the launcher's steps that precede the container's start, for tests in other packages. */
+/**
+ * Gives tests in other packages access to the launcher's startup step that restores a requested
+ * backup into a node's home directory.
+ */
 public final class HomePreparation {
     private HomePreparation() {}
 

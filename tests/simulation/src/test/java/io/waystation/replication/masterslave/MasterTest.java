@@ -116,8 +116,8 @@ class MasterTest {
     }
 
     /**
-     * A master without a lease must not ask to shrink the in-sync set. A partitioned master
-     * receives nothing, but its request could still reach the controller.
+     * A master without a lease must not ask the controller to shrink the in-sync set. In a one-way
+     * partition the master receives nothing, but its request could still reach the controller.
      */
     @Test
     void doesNotShrinkInSyncSetWithoutLease() {

@@ -39,8 +39,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Runs replica a of a three-member group. The test acts as the controller, the other replicas and
- * the broker.
+ * Runs one replica, named "a", of a three-member broker group. The test plays the roles of the
+ * controller, the other replicas and the broker.
  */
 final class ReplicaFixture implements Mastership, ReplicaListener {
     static final GroupName GROUP = new GroupName("g");
@@ -52,7 +52,10 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     static final Term TERM_3 = Term.of(0, 0, 3);
     private static final long MS = 1_000_000;
 
-    /** The replica's calls to the broker, the controller and the quarantine, in order. */
+    /**
+     * The calls that the replica made to the broker, the controller and the quarantine (the storage
+     * for truncated log tails), in order.
+     */
     final List<String> events = new ArrayList<>();
 
     final List<Message> sent = new ArrayList<>();
@@ -143,7 +146,7 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
         return sent.getLast().session();
     }
 
-    /** Simulates a slave that connects to this master and acknowledges its entire log. */
+    /** Simulates a slave that connects to this master and acknowledges the master's entire log. */
     void follow(NodeId slave, Term term) {
         long session = slave.hashCode();
         long last = log.bounds().lastIndex();

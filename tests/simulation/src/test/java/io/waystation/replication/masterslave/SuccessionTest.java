@@ -25,8 +25,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests when a truncated log tail is marked as never acknowledged. This is allowed only if the
- * election provably lost no messages and the tail was written in the previous term.
+ * Tests when a replica may mark a truncated log tail as containing no acknowledged messages. It may
+ * do so only if the election provably lost no messages and the tail was written in the previous
+ * term.
  */
 class SuccessionTest {
     private static final GroupDecision BEFORE = decision(1, TERM_2, "sync", A, B);

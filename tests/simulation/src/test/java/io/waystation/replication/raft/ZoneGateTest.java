@@ -30,8 +30,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests that {@link ZoneGate} reports a commit only once enough zones store it. The leader and one
- * follower are in the east zone, so a Raft majority can commit without the west zone.
+ * Tests that {@link ZoneGate} reports a log entry as committed only once enough zones store it. The
+ * leader and one follower are in the east zone, so a Raft majority can commit without the west
+ * zone.
  */
 class ZoneGateTest {
     private static final GroupName GROUP = new GroupName("g");

@@ -6,7 +6,10 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A deadline on the {@link System#nanoTime} clock. */
 record Deadline(long atNs) {
-    /** The timeout for conditions that must become true. Only a failing run waits this long. */
+    /**
+     * How long a test waits for an expected condition before it fails. Only a failing run waits
+     * this long.
+     */
     static final Duration LIMIT = Duration.ofSeconds(Long.getLong("waystation.waitS", 180));
 
     private static final Duration POLL = Duration.ofMillis(200);

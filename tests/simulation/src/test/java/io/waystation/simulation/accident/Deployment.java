@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes of a {@link Layout} and the network between them. Only one thread may modify a
- * deployment.
+ * The embedded nodes under test, arranged as a {@link Layout} describes, and the network between
+ * them. Only one thread may modify a deployment.
  */
 final class Deployment implements AutoCloseable {
     static final String GROUP = "g1";
@@ -100,8 +100,8 @@ final class Deployment implements AutoCloseable {
     }
 
     /**
-     * Rewrites the settings of a cluster that grew from one node so that they list all nodes, as a
-     * restore requires.
+     * Rewrites the settings files of a cluster that grew from one node, so that each file lists all
+     * nodes. Restoring a backup requires this.
      */
     void listAllNodes() throws IOException {
         if (layout.shape() == Layout.Shape.GROWN) {
@@ -124,7 +124,8 @@ final class Deployment implements AutoCloseable {
         List<String> members = layout.nodes(Layout.siteOf(node));
         List<String> known = members;
         if (hasJoined) {
-            // These are the settings that the setup and join commands write.
+            // Use the settings that the setup and join commands would write, which name only the
+            // first node and this node.
             members = members.subList(0, 1);
             known = Stream.of(members.getFirst(), node).distinct().toList();
             settings.put("broker.minInSync", "1");
@@ -235,7 +236,10 @@ final class Deployment implements AutoCloseable {
                 });
     }
 
-    /** Partitions two nodes of a cluster from each other, or two of the sites a, b and w. */
+    /**
+     * Cuts the network between two nodes of a cluster, or between two sites. The site names are a,
+     * b and w (the witness).
+     */
     void partition(String first, String second) {
         if (Layout.siteOf(first).equals(Layout.siteOf(second))) {
             partitions.cut(node(first).id(), node(second).id());

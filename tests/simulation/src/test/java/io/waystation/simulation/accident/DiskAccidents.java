@@ -109,8 +109,9 @@ final class DiskAccidents {
     }
 
     /**
-     * Kills the nodes and applies a destructive change. Only messages whose last copy this change
-     * removes are exempt from the loss check, so earlier losses still fail the test.
+     * Kills the nodes and applies a change that destroys data on their disks. Messages whose last
+     * copy this change removes are exempted from the message loss check. Messages that were lost
+     * earlier still fail the test.
      */
     private void destroy(List<String> nodes, Executable change) throws Throwable {
         deployment.kill(nodes);

@@ -89,7 +89,8 @@ final class DiskAccidentsTest {
         long seen = api.get("/configuration").path("revision").asLong();
         api.post("/configuration", Map.of("changes", change, "seen", seen));
         Path database = cluster.node("n1").data().resolve("controller/controller.mv.db");
-        // The database stores each value after its length byte.
+        // The controller's database file prefixes each value with a length byte, so "720" is
+        // preceded by 3.
         await("the setting on n1's disk", () -> read(database).contains("\3" + "720"));
         stopAll();
         Files.writeString(

@@ -39,8 +39,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tests which log tails are quarantined after a hand-over, a failover and a recovery, using
- * embedded nodes.
+ * Tests which uncommitted log entries a replica moves to quarantine after a hand-over, a failover
+ * and a cluster recovery. Uses embedded nodes.
  */
 @Tag("full")
 @Tag("recovery")
@@ -65,7 +65,8 @@ final class FailoverTailTest {
                 master = next;
             }
             assertEquals("[]", cluster.node("n1").api().get("/quarantine").toString());
-            // Both codes mean that the message was not stored.
+            // Ignore these two response codes, because both mean that the broker did not store the
+            // message.
             codes.removeAll(Set.of(ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.SYSTEM_BUSY));
             assertEquals(Set.of(ResponseCode.SUCCESS), codes);
         }
@@ -125,8 +126,9 @@ final class FailoverTailTest {
             assertEquals(1, entries.path(0).path("messages").asLong());
             assertEquals(detail, entries.path(0).path("detail").asText());
 
-            // Add a second quarantine entry so that the quarantine alarm is always raised. The
-            // alarm's entry count then shows whether it includes the log tail.
+            // Add a second quarantine entry so that the quarantine alarm is raised in every case.
+            // The number of entries that the alarm reports then shows whether it counts the
+            // truncated log tail.
             cluster.node(master).stop();
             Path groups = cluster.node(master).data().resolve("groups");
             Files.createDirectories(groups.resolve("old.damaged-1/state"));
@@ -148,8 +150,8 @@ final class FailoverTailTest {
             List<String> survivors = NODES.stream().filter(node -> !node.equals(lost)).toList();
             try (RawClient client = new RawClient(cluster.brokerAddress(lost), TIMEOUT_MS)) {
                 assertEquals(ResponseCode.SUCCESS, client.send(TOPIC, "last").code());
-                // The nodes are killed before the master's next heartbeat can notify the slaves of
-                // the commit.
+                // Kill all nodes before the master's next heartbeat can tell the slaves that the
+                // message is committed.
                 cluster.kill(NODES);
             }
             String first = survivors.getFirst();

@@ -52,7 +52,10 @@ record FileDamage(Target target, Effect effect, int seed) {
         DELETE
     }
 
-    /** Damages the file at a non-zero byte and returns a description of the location. */
+    /**
+     * Damages a file in the data directory at a randomly chosen non-zero byte, and returns a
+     * description of the damaged location.
+     */
     String apply(Path data) throws IOException {
         List<String> all =
                 DiskImage.of(data).files().entrySet().stream()

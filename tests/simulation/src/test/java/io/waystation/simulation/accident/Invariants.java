@@ -46,7 +46,10 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
         }
     }
 
-    /** Checks that two sites with a witness never acknowledged sends at the same time. */
+    /**
+     * Checks that the two sites never acknowledged sends at the same time. Applies only to layouts
+     * with a witness.
+     */
     void checkOneSiteWrites() {
         if (deployment.layout.shape() == Layout.Shape.WITNESS) {
             ledger.findOverlappingSites()
@@ -130,7 +133,8 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
     private BitSet quarantined() {
         BitSet found = new BitSet();
         for (String site : deployment.layout.sites()) {
-            // Any node lists the quarantine of its whole cluster.
+            // It is enough to query one node per site, because each node lists the quarantine
+            // entries of its whole cluster.
             String node = deployment.layout.nodes(site).getLast();
             NodeApi api = deployment.node(node).api();
             try {

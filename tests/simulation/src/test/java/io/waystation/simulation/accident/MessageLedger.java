@@ -11,15 +11,16 @@ import java.util.Optional;
 
 /**
  * Records which messages were acknowledged, and which lost their last copy through an injected
- * fault. Each body contains its message number, so a disk image can be searched without using the
- * product. Thread-safe.
+ * fault. Each message body contains the message's number, so tests can find messages by searching
+ * the raw bytes of a disk image. Thread-safe.
  */
 final class MessageLedger {
     private static final String MARK = "<message ";
     private static final int DIGITS = 8;
 
     /**
-     * The site lease duration. A site that has lost its lease cannot write again within this time.
+     * The duration of the lease that allows a site to accept writes. A site that has lost its lease
+     * cannot write again within this time.
      */
     private static final Duration SITE_LEASE = Duration.ofSeconds(10);
 
@@ -40,8 +41,8 @@ final class MessageLedger {
     }
 
     /**
-     * Returns a message body. It contains the number twice, in case a block boundary in a file
-     * splits one occurrence.
+     * Builds the body of the message with the given number. The body contains the number twice, in
+     * case a block boundary in a file splits one occurrence.
      */
     static String body(int message, int paddingBytes) {
         String label = String.format(Locale.ROOT, "%s%0" + DIGITS + "d>", MARK, message);

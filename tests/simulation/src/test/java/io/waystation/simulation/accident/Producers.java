@@ -38,14 +38,14 @@ final class Producers implements AutoCloseable {
                         .toList();
     }
 
-    /** Pauses or resumes sending, and returns whether it was paused before. */
+    /** Pauses or resumes the producers, and returns whether they were paused before this call. */
     boolean setPaused(boolean paused) {
         boolean previous = isPaused;
         isPaused = paused;
         return previous;
     }
 
-    /** Makes the next messages large enough to fill a segment. */
+    /** Makes the next few messages large enough that together they fill a log segment. */
     void fillSegment() {
         largeMessagesDue.set(12);
     }
@@ -75,8 +75,9 @@ final class Producers implements AutoCloseable {
         String body = MessageLedger.body(message, isFilling() ? LARGE_BYTES : SMALL_BYTES);
         long sentNs = System.nanoTime();
         int code = client.send(TOPIC, body).code();
-        // A killed node keeps running briefly after its disk image is taken, so its late
-        // acknowledgements must not count.
+        // Discard the response if the node was killed in the meantime. A simulated kill takes the
+        // disk image first and stops the node afterwards, so a late acknowledgement may refer to a
+        // message that is not in the image.
         if (deployment.node(node).api() != incarnation) {
             throw new IllegalStateException(node + " has been restarted");
         }

@@ -28,7 +28,10 @@ class RandomAccidentsTest {
 
     @TempDir private Path directory;
 
-    /** Seed 1 rolls the master's disk back during a power cut; 593 restores a primary site. */
+    /**
+     * Runs the scenarios of two fixed seeds. Seed 1 rolls the master's disk back during a power
+     * cut, and seed 593 restores a primary site from a backup.
+     */
     @TestFactory
     Stream<DynamicTest> shortSeeds() {
         return run(generate(seeds("1,593")));
@@ -56,7 +59,7 @@ class RandomAccidentsTest {
         return scenarios;
     }
 
-    /** Parses a list such as {@code 3,7,10-20}. */
+    /** Parses a list of seeds and seed ranges, such as {@code 3,7,10-20}. */
     private static LongStream seeds(String list) {
         return Stream.of(list.split(",", -1))
                 .map(range -> Stream.of(range.split("-", 2)).map(Long::valueOf).toList())

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A layout and its steps, written as in {@code CLUSTER sync: kill n1, start n1 0, recover}. */
+/**
+ * A failure scenario: a cluster layout and the steps to run on it. An example of its text form is
+ * {@code CLUSTER sync: kill n1, start n1 0, recover}.
+ */
 record Scenario(Layout layout, List<Step> steps) {
     static Scenario parse(String text) {
         String[] parts = text.split(":", 2);

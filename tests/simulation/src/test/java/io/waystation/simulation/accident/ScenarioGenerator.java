@@ -11,9 +11,9 @@ import java.util.SequencedSet;
 import java.util.SplittableRandom;
 
 /**
- * Generates a scenario from a seed. A scenario consists of episodes, each of which injects two
- * faults and ends with recovery by the operator. The faults occur either together, or the second
- * during the restart that follows the first.
+ * Generates a failure scenario from a seed. A scenario consists of episodes. Each episode injects
+ * two faults and ends with recovery by the operator. The second fault occurs either together with
+ * the first, or during the restart that follows the first.
  */
 final class ScenarioGenerator {
     private static final List<Layout> LAYOUTS =
@@ -53,10 +53,13 @@ final class ScenarioGenerator {
 
     private static final int SEND_MS = 2_500;
 
-    /** A broker start delay that exceeds the time to elect a controller leader and a master. */
+    /**
+     * The broker startup delay that simulates a slow node. It is longer than electing a controller
+     * leader and a master takes.
+     */
     private static final int SLOW_START_MS = 3_000;
 
-    /** A wait that exceeds the time of an automatic failover between sites. */
+    /** A pause that is long enough for an automatic failover between sites to complete. */
     private static final int SITE_FAILOVER_MS = 14_000;
 
     private final SplittableRandom random;
@@ -187,7 +190,10 @@ final class ScenarioGenerator {
         }
     }
 
-    /** Starts some of the stopped nodes in any order, often with traffic in between. */
+    /**
+     * Adds steps that start {@code count} of the stopped nodes in random order, often with sends in
+     * between.
+     */
     private void start(int count) {
         for (int i = 0; i < count; i++) {
             String node = pickPreferringFirst(List.copyOf(down));

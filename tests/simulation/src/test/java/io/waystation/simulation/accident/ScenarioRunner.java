@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Gives each scenario its own nodes, and reports failures with their steps. Thread-safe. */
+/**
+ * Runs failure scenarios, each on its own set of nodes. A failure report includes the scenario's
+ * steps. Thread-safe.
+ */
 final class ScenarioRunner implements AutoCloseable {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final long MEMORY_BYTES_MIN = 2L << 30;

@@ -40,8 +40,8 @@ final class SimulatedOperator {
     private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * How long the operator waits for an election. It exceeds {@code controller.recoveryWaitMs},
-     * which can delay one.
+     * How long the operator waits for a master to be elected. This exceeds {@code
+     * controller.recoveryWaitMs}, the time for which the controller may postpone an election.
      */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(35);
 
@@ -169,10 +169,11 @@ final class SimulatedOperator {
     }
 
     /**
-     * Applies remedies until the group accepts messages and all its replicas and mirrors are in
-     * sync.
+     * Takes recovery actions until the broker group accepts messages and all its replicas and
+     * mirror sites are in sync.
      *
-     * @param prefersFailover whether failover is the first remedy to try for a blocked mirror
+     * @param prefersFailover whether a site failover is the first action to try when mirroring is
+     *     blocked
      */
     void recover(boolean prefersFailover, DiskAccidents disks) throws Throwable {
         deployment.heal();
@@ -302,8 +303,8 @@ final class SimulatedOperator {
     }
 
     /**
-     * Stops the site's nodes and recovers the controller quorum from the first node that has a
-     * surviving voter.
+     * Stops the site's nodes, and restores the controller quorum by running the recovery on the
+     * first node whose controller voter data has survived.
      */
     private void recoverQuorum(String site) throws Exception {
         for (String node : layout.nodes(site)) {

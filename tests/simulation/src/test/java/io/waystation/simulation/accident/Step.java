@@ -48,7 +48,10 @@ record Step(Kind kind, List<String> arguments) {
          * FileDamage}.
          */
         DAMAGE,
-        /** {@code stall NODE}: blocks every fsync until the recovery or the node's next start. */
+        /**
+         * {@code stall NODE}: blocks every fsync on the node until the {@link #RECOVER} step or the
+         * node's next start.
+         */
         STALL,
         /**
          * {@code skew NODE HOURS}: kills the node and offsets its clock for the rest of the run.
@@ -69,9 +72,9 @@ record Step(Kind kind, List<String> arguments) {
         /** {@code fail-over SITE}: fails over to the site if the other site is down. */
         FAIL_OVER,
         /**
-         * {@code recover [failover]}: checks that any outage is reported, lets the operator
-         * recover, and checks for message loss. The optional argument selects failover as the
-         * remedy for a blocked mirror.
+         * {@code recover [failover]}: checks that any outage is reported, lets the simulated
+         * operator repair the cluster, and checks for message loss. With {@code failover}, the
+         * operator resolves blocked mirroring by a site failover.
          */
         RECOVER;
 

@@ -15,7 +15,10 @@ final class Transcript {
     private final List<String> all = new ArrayList<>();
     private String lastEvent = "";
 
-    /** Records a step or an action of the operator, unless it repeats the previous one. */
+    /**
+     * Records a scenario step or an operator action, unless it is identical to the previously
+     * recorded event.
+     */
     synchronized void note(String event) {
         if (!event.equals(lastEvent)) {
             lastEvent = event;

@@ -13,8 +13,9 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 /**
- * Checks that components read only declared settings and define no defaults. A misspelt element
- * would read as 0 or null, and a second default could diverge from the declared one.
+ * Checks that each component's settings annotation refers only to settings that the catalog
+ * declares, and defines no default values. A misspelt annotation element would silently read as 0
+ * or null, and a default in the annotation could diverge from the one in the catalog.
  */
 @AnalyzeClasses(
         packages = "io.waystation",

@@ -258,8 +258,8 @@ class LayersTest {
                             "org.osgi.service.log..");
 
     /**
-     * Only the code that hosts a group may depend on {@link GroupEngine}. Other code must depend on
-     * the narrower interface of the feature that it uses.
+     * Only the code that hosts a broker group may depend on {@link GroupEngine}. Other code must
+     * depend on the narrower interface of the feature that it uses.
      */
     @ArchTest
     static final ArchRule onlyTheHostUsesTheGroupEngine =
@@ -289,7 +289,10 @@ class LayersTest {
                     .orShould()
                     .accessField(System.class, "err");
 
-    /** The client's package is exempt, because it is released API and cannot be split. */
+    /**
+     * Limits each package to forty classes. The client's package is exempt, because it is released
+     * API and cannot be split.
+     */
     @ArchTest
     static void packagesHaveAtMostFortyClasses(JavaClasses classes) {
         Map<String, Long> sizes =

@@ -57,15 +57,16 @@ final class AcknowledgedHistory {
     }
 
     /**
-     * Adds a message that an {@code async} failover or an unclean election may move to quarantine.
+     * Records an acknowledged message that an {@code async} failover or an unclean election may
+     * move from the log to quarantine.
      */
     void addAtRisk(String body) {
         atRisk.add(body);
     }
 
     /**
-     * Stops requiring the messages before {@code minOffset} and all at-risk messages, because
-     * retention may have deleted them.
+     * Stops tracking the messages that retention may have deleted: those before {@code minOffset},
+     * and all those added with {@link #addAtRisk}.
      */
     void expire(long minOffset) {
         required.headMap(minOffset).clear();
@@ -73,9 +74,11 @@ final class AcknowledgedHistory {
     }
 
     /**
-     * Checks that the reachable replicas serve the same messages, all required ones among them.
+     * Checks that all reachable replicas serve the same messages, and that these include every
+     * message that must have survived.
      *
-     * @param isComplete whether all members are reachable, so that quarantines can be checked
+     * @param isComplete whether all members are reachable, so that their quarantines can be checked
+     *     too
      */
     void check(boolean isComplete) throws Exception {
         Set<Map<Long, String>> versions = new HashSet<>();

@@ -50,8 +50,9 @@ class CrashRecoveryTest {
     }
 
     /**
-     * Returns whether the controller would suspect that the replica lost its log tail. Assumes that
-     * the controller last saw the replica before a reboot, running with {@code flush=async}.
+     * Returns whether the controller would suspect that the replica has lost its most recent,
+     * unflushed log entries. Assumes that the replica was running with {@code flush=async} when the
+     * controller last saw it, and that its machine has rebooted since.
      */
     private static boolean mayLackTail(ReplicaIdentity current) {
         return current.mayLackTail(
@@ -74,8 +75,8 @@ class CrashRecoveryTest {
             expected.putAll(operator.send(TOPIC, "in segments", 2));
             brokers.awaitEqual();
             brokers.kill(N2);
-            // Restoring the older state simulates a crash between the segment commit and the state
-            // commit.
+            // Restore the older copy of the state directory. This simulates a crash after the
+            // segments were written but before the state was.
             copyFiles(olderState, state);
             operator.handOver(N3);
             brokers.kill(N1);

@@ -49,8 +49,8 @@ class DamagedReplicaTest {
     private static final NodeId N3 = ThreeBrokers.NODES.get(2);
 
     /**
-     * The number of messages to send. Their total size exceeds both the store's in-memory tail and
-     * the log range that replicas compare at startup.
+     * The number of messages to send. Their total size exceeds both the store's in-memory cache of
+     * recent records and the log range that replicas compare at startup.
      */
     private static final int MESSAGES = 40;
 
@@ -109,7 +109,8 @@ class DamagedReplicaTest {
         brokers.stop(N3);
         zeroLastLeaf(brokers.segments(N3).getFirst().resolve("data.mdb"));
         brokers.start(N3);
-        // The scrubber finds the corruption if startup has not already found it.
+        // Run the scrubber (the background integrity check), which finds the corruption if startup
+        // has not already found it.
         ScrubTarget target = brokers.broker(N3).maintenance().scrubTarget();
         try (Scrubber unused =
                 new Scrubber(

@@ -40,8 +40,8 @@ final class FailingDisk implements GroupStoreProvider {
     }
 
     /**
-     * Stores the result of {@code change} instead of the next record, and reports the append as
-     * successful.
+     * Makes the next log append store a record that {@code change} has altered, while still
+     * reporting success.
      */
     void corruptNextRecord(UnaryOperator<LogFrame> change) {
         corruption.set(change);
@@ -53,7 +53,10 @@ final class FailingDisk implements GroupStoreProvider {
         return change == null ? frame : change.apply(frame);
     }
 
-    /** Lets the given number of steps succeed and fails all later steps. */
+    /**
+     * Lets the given number of disk steps (log metadata writes and log truncations) succeed, and
+     * fails all later ones.
+     */
     void failAfter(int steps) {
         stepsLeft.set(steps);
     }
@@ -75,7 +78,8 @@ final class FailingDisk implements GroupStoreProvider {
             Object target, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         if (method.getName().equals("isSafeToReopen") && stepsLeft.get() == 0) {
-            // Refusing to reopen the store keeps the replica stopped until the test restarts it.
+            // Report the store as unsafe to reopen, so that the replica stays stopped until the
+            // test restarts it.
             return false;
         }
         boolean isStep =

@@ -107,8 +107,9 @@ final class GroupOperator {
     }
 
     /**
-     * Waits until the controller reports the given members. Unreachable members may be missing from
-     * the result, because they may not become voting members until they reconnect.
+     * Waits until the controller reports the given nodes as the group's members. Unreachable nodes
+     * may be missing from the report, because they may not become voting members until they
+     * reconnect.
      */
     private void awaitMembers(List<NodeId> members) {
         brokers.await(

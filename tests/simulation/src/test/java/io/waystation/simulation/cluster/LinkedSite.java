@@ -49,7 +49,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One site of {@link TwoSites}: real brokers, stores and links in this JVM. */
+/**
+ * One of the two disaster recovery sites of {@link TwoSites}. It runs real brokers, stores and
+ * inter-site links in this JVM.
+ */
 final class LinkedSite implements AutoCloseable {
     static final GroupName GROUP = ThreeBrokers.GROUP;
 
@@ -62,7 +65,10 @@ final class LinkedSite implements AutoCloseable {
     ClusterFeatures features = ClusterFeatures.latest();
     long quarantineBytesMax = 64 << 20;
 
-    /** If true, this site's DR links treat the disk as stalled. The stores keep working. */
+    /**
+     * If true, this site's disaster recovery links treat the disk as stalled. The stores keep
+     * working.
+     */
     volatile boolean isDiskStalled;
 
     private final TwoSites sites;
@@ -254,7 +260,10 @@ final class LinkedSite implements AutoCloseable {
         return sites.awaitValue("an open master at " + name, () -> replica(master()).status());
     }
 
-    /** Sends to this site's master once, without forwarding. */
+    /**
+     * Sends a message to this site's master once, without retries or forwarding, and returns the
+     * response.
+     */
     RemotingCommand trySend(String body) throws Exception {
         try (RawClient client = new RawClient(status().address())) {
             return client.send(TwoSites.TOPIC, body);
@@ -291,7 +300,7 @@ final class LinkedSite implements AutoCloseable {
         }
     }
 
-    /** Returns the kinds of the master's alarms. */
+    /** Returns the types of the alarms that this site's master has raised. */
     Set<String> alarms() throws Exception {
         try (RawClient client = new RawClient(status().address())) {
             return client.alarms().stream().map(ReplicaAlarm::kind).collect(Collectors.toSet());
@@ -309,7 +318,7 @@ final class LinkedSite implements AutoCloseable {
                 .list().stream().mapToLong(tail -> tail.messages()).sum();
     }
 
-    /** Returns the stores in a node's quarantine. */
+    /** Returns the replaced stores that a node keeps in quarantine. */
     List<RetainedStore> retained(NodeId node) {
         return RetainedStores.beside(directory(node)).list();
     }

@@ -80,7 +80,10 @@ class LostRetryTest {
         }
     }
 
-    /** Sends the same requests as RocketMQ's push consumer does before its first heartbeat. */
+    /**
+     * The consumer in this test sends the same requests that RocketMQ's push consumer sends before
+     * its first heartbeat.
+     */
     @Test
     @Tag("full")
     @Tag("recovery")
@@ -127,7 +130,8 @@ class LostRetryTest {
                 assertEquals(ResponseCode.SUCCESS, consumer.code(commit(20)));
                 assertEquals(20, tools.puller("C").committed(QUEUE).orElseThrow());
             }
-            // An operator's commit may skip the backlog, so it is accepted without a redelivery.
+            // An offset commit from an admin tool is allowed to skip the backlog, so the broker
+            // accepts it without redelivering anything.
             tools.puller("D").commit(QUEUE, 20);
             assertEquals(20, tools.puller("D").committed(QUEUE).orElseThrow());
         }

@@ -28,8 +28,8 @@ final class MemoryNetwork implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("memory-network").factory());
 
     /**
-     * The number of partitions so far. Used to drop messages that were in flight when their sender
-     * or receiver was partitioned.
+     * How many times a node has been cut off from the network. Used to drop messages that were in
+     * flight when their sender or receiver was cut off.
      */
     private long partitionCount;
 

@@ -23,16 +23,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A seeded sequence of operator actions and faults on real brokers, checked after every step. One
- * member can stay absent over many steps, so that it returns to a group that has changed. The seed
- * fixes the actions; thread timing and the winners of elections vary.
+ * Runs a seeded random sequence of operator actions and faults on real brokers, and verifies the
+ * replicas after every step. One member can stay down over many steps, so that it rejoins a group
+ * that has changed. The seed determines the actions, but thread timing and election winners vary
+ * between runs.
  */
 final class RandomOperations {
     private static final int MESSAGES = 3;
     private static final int LOAD_PAUSE_MS = 10;
     private static final String FILLER = "x".repeat(256 << 10);
 
-    /** A step of the sequence. */
+    /** The operator actions and faults from which each step is chosen. */
     enum Action {
         CHANGE_STRATEGY,
         HAND_OVER,

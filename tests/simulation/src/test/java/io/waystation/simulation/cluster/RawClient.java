@@ -75,8 +75,8 @@ public final class RawClient implements AutoCloseable {
     }
 
     /**
-     * Sends a message to queue 0, marked as for the master only, and returns the response with its
-     * body already released.
+     * Sends a message to queue 0 and returns the response, whose body buffer is already released.
+     * The request is flagged so that only a master accepts it.
      */
     public RemotingCommand send(String topic, String body) throws Exception {
         return send(topic, body, "");
@@ -191,7 +191,8 @@ public final class RawClient implements AutoCloseable {
     }
 
     /**
-     * Returns the digest of the replica's state, or an empty string while the state is changing.
+     * Returns a hash of the replica's applied state, for comparison with other replicas. Returns an
+     * empty string while that state is changing.
      */
     String stateDigest() throws Exception {
         return runtime().getOrDefault("waystation.stateDigest", "");
@@ -209,7 +210,7 @@ public final class RawClient implements AutoCloseable {
         return ReplicaAlarm.listIn(runtime());
     }
 
-    /** Returns the response code of a pull. */
+    /** Pulls from offset 0 of the topic and returns the response code. */
     int tryPull(String topic) throws Exception {
         return code(pullRequest(topic, 0));
     }

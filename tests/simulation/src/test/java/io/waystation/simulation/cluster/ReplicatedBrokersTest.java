@@ -446,8 +446,8 @@ class ReplicatedBrokersTest {
     }
 
     /**
-     * Sends messages until retention has deleted a given segment on every reachable replica. {@code
-     * selector} picks that segment from the existing ones.
+     * Sends messages until retention has deleted a particular log segment on every reachable
+     * replica. {@code selector} picks that segment from the list of existing segments.
      */
     private static void sendUntilSegmentIsDeleted(
             ThreeBrokers brokers, Function<List<Path>, Path> selector) throws Exception {

@@ -108,7 +108,8 @@ class RestoredGroupTest {
             send(old);
             old.awaitEqual();
         }
-        // This builds a slave that has stored every frame but has not seen any of them committed.
+        // Build a slave store that contains every log frame but has none of them marked as
+        // committed.
         LmdbGroupStoreProvider stores =
                 new LmdbGroupStoreProvider(Map.of("store.state.bytesMax", 64L << 20));
         Path source =

@@ -98,8 +98,8 @@ class RolledBackDiskTest {
         brokers.awaitSettled();
         assertAllHave(all);
 
-        // The restarted replica has now caught up with a master, so this failover does not wait for
-        // the recovery timeout.
+        // The restarted replica has now caught up with a master, so the controller does not delay
+        // this failover by controller.recoveryWaitMs.
         operator.handOver(N2);
         brokers.kill(N2);
         send("after the failover");
@@ -202,8 +202,8 @@ class RolledBackDiskTest {
     }
 
     /**
-     * Sends messages while n2 is down, then kills the other nodes and rolls back n1. Afterwards
-     * only n3 has every message.
+     * Sends messages while n2 is down, then kills the other nodes and restores the older copy of
+     * n1's data. Afterwards only n3 has every message.
      */
     private void sendWithoutN2AndRollBack() throws IOException {
         brokers.kill(N2);

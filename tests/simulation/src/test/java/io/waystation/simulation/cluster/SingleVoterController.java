@@ -137,7 +137,8 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     /**
-     * Sets the node that takes over when a master requests a hand-over. Null refuses such requests.
+     * Sets the node that takes over when a master requests a hand-over. If it is null, the
+     * controller refuses such requests.
      */
     void grantHandOversTo(@Nullable NodeId candidate) {
         successor = candidate;
@@ -201,8 +202,8 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     /**
-     * Sets whether strategy change requests from masters are withheld instead of applied, and
-     * clears the recorded requesters.
+     * Sets whether the controller only records masters' requests to change the replication
+     * strategy, without applying them. Also clears {@link #strategyChangeRequesters()}.
      */
     void holdChanges(boolean isHolding) {
         strategyChangeRequesters.clear();
@@ -370,8 +371,8 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     /**
-     * The controller session of one replica incarnation. Its lease and registration state are
-     * guarded by its own monitor.
+     * The controller session of one replica, from the replica's start to its stop. The session's
+     * lease and registration state are guarded by its own monitor.
      */
     private final class ReplicaSession implements Mastership {
         private final GroupName group;

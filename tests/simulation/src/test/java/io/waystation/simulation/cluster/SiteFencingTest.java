@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests how the broker and the DR link fence writes and refuse unsafe operations, and how they
- * recover.
+ * Tests how the broker and the disaster recovery link between sites fence writes and refuse unsafe
+ * operations, and how they recover afterwards.
  */
 class SiteFencingTest {
     private static final GroupName GROUP = LinkedSite.GROUP;

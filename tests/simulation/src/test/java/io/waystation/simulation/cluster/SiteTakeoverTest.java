@@ -223,7 +223,8 @@ class SiteTakeoverTest {
     }
 
     /**
-     * An operator fails over while the primary is still running but partitioned from the mirror.
+     * Tests a split brain: an operator fails over to the mirror site while the primary site is
+     * still running but partitioned from it.
      */
     @Test
     @Tag("full")

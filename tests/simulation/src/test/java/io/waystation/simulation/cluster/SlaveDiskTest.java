@@ -47,7 +47,8 @@ final class SlaveDiskTest {
             Puller slow = client.puller("slow");
             slow.commit(queue, 90);
 
-            // The replicas share one real disk, so the test sends the slave's report.
+            // All replicas share one real disk, so the slave's disk cannot fill up alone. The test
+            // therefore sends the slave's disk usage report itself.
             try (NodeChannel channel =
                     brokers.transport(slave).open("disk/g1", new IgnoringListener())) {
                 ByteBuffer full =

@@ -135,7 +135,10 @@ class StrategyChangeTest {
         }
     }
 
-    /** Repeats the strategy change, each time failing all disks one step later. */
+    /**
+     * Repeats a replication strategy change several times. In each repetition, all disks fail one
+     * write later than in the previous one.
+     */
     @Test
     void aCrashAtAnyStepEndsInTheNextStrategy() throws Exception {
         try (ThreeBrokers brokers = brokers()) {

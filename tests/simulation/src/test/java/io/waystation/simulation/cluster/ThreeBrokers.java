@@ -60,7 +60,10 @@ final class ThreeBrokers implements AutoCloseable {
 
     private static final long MASTER_ID = 0;
 
-    /** The timeout of all waits, in seconds. It only prevents a test from hanging. */
+    /**
+     * How long a test waits for any expected condition, in seconds. The limit only prevents a
+     * failing test from hanging.
+     */
     static final long WAIT_S = Long.getLong("waystation.waitS", 180);
 
     /**
@@ -212,7 +215,10 @@ final class ThreeBrokers implements AutoCloseable {
                         new GroupSetup.Transactions(6_000, 30_000, 15, 3_600_000)));
     }
 
-    /** Sets the desired members. A new one has to be {@linkplain #start started}. */
+    /**
+     * Sets the desired members of the broker group. The caller must {@linkplain #start start} any
+     * new member.
+     */
     void setDesiredMembers(List<NodeId> nodes) {
         members = nodes;
         controller.setDesiredMembers(nodes);
@@ -229,8 +235,8 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     /**
-     * Makes the disk of every node fail after the given number of steps. Restarting a node clears
-     * the fault.
+     * Makes the disk of every node fail after the given number of {@link FailingDisk} steps (log
+     * metadata writes and log truncations). Restarting a node clears the fault.
      */
     void failAfter(int steps) {
         disks.values().forEach(disk -> disk.failAfter(steps));
@@ -367,8 +373,8 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     /**
-     * Waits until a master is published in the name server and its in-sync set equals the reachable
-     * nodes. Returns that master.
+     * Waits until the name server routes to a master whose in-sync set consists of exactly the
+     * reachable nodes. Returns that master.
      */
     NodeId awaitSettled() {
         AtomicReference<@Nullable NodeId> master = new AtomicReference<>();
@@ -407,8 +413,9 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     /**
-     * Returns a replica's term and committed position for comparison. If it has uncommitted
-     * entries, returns its node id instead, which equals no other replica's value.
+     * Returns a value for comparing replicas' logs: the replica's term and committed position. If
+     * the replica has uncommitted entries, returns its node id instead, so that the comparison
+     * fails.
      */
     private Object logPosition(NodeId node) {
         GroupStatus status = status(node);

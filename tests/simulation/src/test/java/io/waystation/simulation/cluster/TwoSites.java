@@ -161,7 +161,10 @@ final class TwoSites implements AutoCloseable {
         relays.values().forEach(relay -> relay.delay(ms));
     }
 
-    /** Waits until the link works and all running replicas of both sites have the same digest. */
+    /**
+     * Waits until the link between the sites is working, and all running replicas of both sites
+     * report the same state digest.
+     */
     void awaitMirrored() {
         await(
                 "equal sites",

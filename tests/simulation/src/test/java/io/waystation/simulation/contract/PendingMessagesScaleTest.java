@@ -67,8 +67,8 @@ class PendingMessagesScaleTest {
     private static final int IN_FLIGHT_MAX = 10_000;
 
     /**
-     * The startup limit in CPU time. Wall-clock time is not checked, because it depends on the
-     * machine's load.
+     * The maximum CPU time that starting the broker group may take. Wall-clock time is not checked,
+     * because it depends on the machine's load.
      */
     private static final long START_MS_MAX = 5_000;
 
@@ -127,7 +127,8 @@ class PendingMessagesScaleTest {
         for (int i = 0; i < TIMERS; i++) {
             boolean isDue = i % DUE_ONE_IN == 0;
             due += isDue ? 1 : 0;
-            // The remaining messages are due at one-second intervals, starting an hour later.
+            // Messages that should not become due during the test are scheduled at one-second
+            // intervals, starting an hour after dueMs.
             long atMs = isDue ? dueMs : dueMs + TimeUnit.HOURS.toMillis(1) + 1_000L * i;
             node.send(permits, draft().deliverAt(atMs));
         }
@@ -284,7 +285,8 @@ class PendingMessagesScaleTest {
 
         @Override
         public void onArrival(long queue) {
-            // The test counts delivered messages by the queue's offset instead.
+            // No action is needed, because the test reads the queue's offset to count delivered
+            // messages.
         }
 
         @Override

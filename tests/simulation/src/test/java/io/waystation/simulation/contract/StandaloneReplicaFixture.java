@@ -71,7 +71,7 @@ final class StandaloneReplicaFixture implements ReplicaListener, Mastership, Dis
         log = new SimulatedStores(this, (index, record) -> {}).open(GROUP, Path.of("a")).log();
     }
 
-    /** Starts a new incarnation of the replica. */
+    /** Starts a new instance of the replica on the existing log. */
     void start() {
         term = null;
         replica =

@@ -130,7 +130,7 @@ abstract class StoreFixture {
         return frame(TERM_1, FrameKind.RECORD, record.bytes());
     }
 
-    /** Builds a frame with the next index of the log. */
+    /** Builds a log frame whose index follows the last frame in the log. */
     LogFrame frame(Term term, FrameKind kind, ByteBuffer payload) {
         return new LogFrame(log().bounds().lastIndex() + 1, term, kind, payload);
     }

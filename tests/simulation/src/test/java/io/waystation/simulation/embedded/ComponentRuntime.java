@@ -44,10 +44,10 @@ final class ComponentRuntime implements AutoCloseable {
     private final Deque<Runnable> undo = new ArrayDeque<>();
 
     /**
-     * Starts an empty Felix framework.
+     * Starts an Apache Felix OSGi framework without any bundles.
      *
-     * @param decorator maps a service's type and instance to the object that is injected into
-     *     constructors
+     * @param decorator a function that can wrap a service before it is injected into a constructor;
+     *     it receives the service's type and instance
      */
     ComponentRuntime(
             Path storage,
@@ -235,7 +235,10 @@ final class ComponentRuntime implements AutoCloseable {
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /** Calls a method on behalf of a proxy, and throws what the method throws. */
+    /**
+     * Invokes a method on the target of a dynamic proxy, and rethrows the method's own exception
+     * unwrapped.
+     */
     static @Nullable Object forward(Method method, Object target, Object @Nullable [] arguments)
             throws Throwable {
         try {

@@ -95,7 +95,10 @@ record ComponentType(Class<?> type, ClassModel model) {
         return type.getConstructor(activate.map(ComponentType::parameters).orElse(new Class<?>[0]));
     }
 
-    /** Returns the service filter of a constructor parameter. */
+    /**
+     * Returns the OSGi target filter that selects the service for a constructor parameter, if one
+     * is declared.
+     */
     Optional<String> target(int parameter) {
         return methods("Activate")
                 .flatMap(

@@ -137,7 +137,8 @@ public final class EmbeddedNode {
      *     opening large stores
      */
     public Optional<String> start(Duration brokerDelay) throws Exception {
-        // Startup waits for the disk, so a stalled disk would block the caller.
+        // Resume the disk first. Startup waits for disk writes, so a stalled disk would block the
+        // caller.
         disk.resume();
         partitions.setIsolated(id, false);
         try {
@@ -266,7 +267,10 @@ public final class EmbeddedNode {
         }
     }
 
-    /** Returns the problems that the running node's components have registered for its status. */
+    /**
+     * Returns the problem descriptions that the running node's components have registered for
+     * display in the node's status.
+     */
     public String problems() throws InvalidSyntaxException {
         ServiceReference<?>[] found =
                 Objects.requireNonNull(runtime)

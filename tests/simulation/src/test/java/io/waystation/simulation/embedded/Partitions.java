@@ -71,7 +71,10 @@ public final class Partitions {
         };
     }
 
-    /** A listener wrapper that reports a partitioned link as a lost connection. */
+    /**
+     * Wraps a channel listener so that a simulated partition is reported to it as a lost
+     * connection.
+     */
     private final class Filter implements ChannelListener {
         private final NodeId self;
         private final ChannelListener listener;

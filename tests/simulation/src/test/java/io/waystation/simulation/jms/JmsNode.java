@@ -122,8 +122,8 @@ final class JmsNode
     }
 
     /**
-     * Requests a trim of the entire applied log, so that retention deletes as much as it is allowed
-     * to.
+     * Asks retention to delete the entire applied log. Retention then deletes as much of it as it
+     * is allowed to.
      */
     void trim() {
         trim(store.status().appliedPosition());
@@ -142,7 +142,7 @@ final class JmsNode
                         });
     }
 
-    /** Asserts that the state contains no rows for any message. */
+    /** Asserts that the JMS state tables contain no leftover rows for any message. */
     void assertEmpty() {
         advanceTime(2_000);
         assertEquals(

@@ -129,7 +129,9 @@ final class ModelClient {
         return lastConsumer;
     }
 
-    /** Returns the messages that are available now, unacknowledged. */
+    /**
+     * Receives up to {@code count} of the currently available messages, without acknowledging them.
+     */
     List<JmsFields> receive(long consumer, int count) {
         received.clear();
         call(

@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Builds requests and reads responses. */
+/** Test helpers that build JMS protocol requests and parse their responses. */
 final class Requests {
     private Requests() {}
 

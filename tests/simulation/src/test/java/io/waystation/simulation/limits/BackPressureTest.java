@@ -154,8 +154,8 @@ final class BackPressureTest {
         broker.await(
                 "all sends",
                 () -> {
-                    // Allow for some excess over the budget, because a connection's buffer can
-                    // double once more before the connection is paused.
+                    // Allow the broker to exceed its memory budget slightly, because a connection's
+                    // read buffer can double in size once more before the connection is paused.
                     assertTrue(
                             budget.usedBytes() < BUDGET_BYTES + 4L * body.length,
                             budget.usedBytes() + " bytes");

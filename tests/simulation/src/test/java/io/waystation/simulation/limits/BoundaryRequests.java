@@ -21,9 +21,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Generates requests of every code with values at and around the limits. Each request starts with
- * valid values in all known fields. Only a few fields are then replaced, so that most requests pass
- * validation.
+ * Generates requests for every request code, with field values at and around the broker's limits.
+ * Each request starts with valid values in all known fields. Only a few fields are then replaced,
+ * so that most requests pass validation.
  */
 final class BoundaryRequests {
     private static final long[] NUMBERS = {
@@ -139,7 +139,10 @@ final class BoundaryRequests {
                 .withBody(requestBody(code, fields));
     }
 
-    /** Remembers positions, receipts and handles from a successful response. */
+    /**
+     * Records the log positions, POP receipts and recall handles from a successful response, for
+     * use in follow-up requests.
+     */
     void accepted(RemotingCommand request, RemotingCommand response) {
         String topic = request.requiredText("topic");
         if (response.has("recallHandle")) {

@@ -54,7 +54,10 @@ import java.util.function.Supplier;
 
 /** A standalone broker on a real store, with a name server and one client connection. */
 final class OneBroker implements AutoCloseable {
-    /** The timeout of all requests and waits. It only prevents a test from hanging. */
+    /**
+     * How long a test waits for any response or expected condition. The limit only prevents a
+     * failing test from hanging.
+     */
     static final int TIMEOUT_MS = Integer.getInteger("limits.timeoutMs", 120_000);
 
     /** Exceptions that escaped from the broker's tasks. */
@@ -157,13 +160,19 @@ final class OneBroker implements AutoCloseable {
                         new GroupSetup.Transactions(200, 100, 1, 1_000)));
     }
 
-    /** Makes the broker master. */
+    /**
+     * Attaches the single-replica replication strategy to the broker, and waits until the broker is
+     * master.
+     */
     void attach() {
         broker.attach(new SingleReplicationStrategy());
         await("a master", this::isMaster);
     }
 
-    /** Restarts the broker, which has no strategy until {@link #attach}. */
+    /**
+     * Restarts the broker. It has no replication strategy, and so is not master, until {@link
+     * #attach} is called.
+     */
     void reopen() {
         broker.close();
         open();

@@ -44,7 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** POP behavior on which RocketMQ's clients and its proxy rely. */
+/** Tests the POP behavior on which RocketMQ's clients and its proxy rely. */
 final class PopSemanticsTest {
     private static final long HOUR_MS = 3_600_000;
 

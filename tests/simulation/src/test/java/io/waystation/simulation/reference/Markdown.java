@@ -3,7 +3,7 @@ package io.waystation.simulation.reference;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Builds a generated page. */
+/** Builds the Markdown text of a generated reference page. */
 final class Markdown {
 
     private final StringBuilder page =
@@ -34,7 +34,7 @@ final class Markdown {
         return text.isEmpty() ? "" : "`" + text + "`";
     }
 
-    /** Escapes plain text. */
+    /** Escapes the characters of plain text that Markdown would interpret as markup. */
     static String text(String text) {
         return text.replaceAll("[*<$\\[]", "\\\\$0");
     }

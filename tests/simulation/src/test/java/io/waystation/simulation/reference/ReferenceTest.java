@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Checks that the generated files match the declarations. With {@code -Dwaystation.write=true},
- * rewrites the files.
+ * Checks that the generated reference pages and settings file match the commands and settings
+ * declared in the code. With {@code -Dwaystation.write=true}, regenerates the files.
  */
 final class ReferenceTest {
 

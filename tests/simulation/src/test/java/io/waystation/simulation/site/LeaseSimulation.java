@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs the real site lease holder, quorum and voters in virtual time, with partitions, delays,
- * restarts and clock drift. The two logs are modelled as byte counts.
+ * Simulates the lease that decides which disaster recovery site may write. It runs the real lease
+ * holder, quorum and voter code in virtual time, with partitions, delays, restarts and clock drift.
+ * Each site's log is modelled only as a byte count.
  */
 final class LeaseSimulation {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);

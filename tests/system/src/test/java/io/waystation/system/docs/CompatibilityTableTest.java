@@ -57,7 +57,7 @@ final class CompatibilityTableTest {
                 .toList();
     }
 
-    /** Returns the first column, with links reduced to their text. */
+    /** Returns the first column of each Markdown table row, with links replaced by their text. */
     private static List<String> operations(List<String> rows) {
         return rows.stream()
                 .map(row -> LINK.matcher(row.split("\\|", 3)[1]).replaceAll("$1"))

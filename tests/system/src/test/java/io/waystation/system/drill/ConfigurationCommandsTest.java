@@ -216,7 +216,10 @@ final class ConfigurationCommandsTest {
         }
     }
 
-    /** Runs a configuration change once and checks that it creates the given revision. */
+    /**
+     * Runs a command that changes the cluster configuration, without retries, and checks that it
+     * creates the given configuration revision.
+     */
     private void change(long revision, String node, String... arguments) {
         // Reading the revision also waits until the node can reach a controller leader, which the
         // change requires.

@@ -149,8 +149,9 @@ final class DisasterRecoveryTest {
                 acknowledged.removeIf(location -> location.contains("lost"));
             }
             List.of("kill a1", "kill a2", "restart b1", "restart b2").forEach(sites::cluster);
-            // Wait until site b has a master. Without --yes the command only prints a preview,
-            // which then includes the log position that the site keeps.
+            // Wait until site b has a master. Without --yes the failover command only prints a
+            // preview. Once there is a master, the preview includes the log position up to which
+            // the site keeps its data.
             eventually()
                     .until(
                             () -> sites.run("b2", "dr failover --to b").err(),
@@ -385,13 +386,14 @@ final class DisasterRecoveryTest {
                 .pollInterval(Duration.ofMillis(500));
     }
 
-    /** Sends ten messages, each once, and returns the last result. */
+    /** Sends ten messages without retrying, and returns the result of the last send. */
     private Sent send(Producer producer, String prefix) {
         return sendTen(prefix, producer::send);
     }
 
     /**
-     * Retries each send, as an application does after a site has failed or the primary has moved.
+     * Sends ten messages and retries each failed send, as an application does after a site has
+     * failed or the primary has moved.
      */
     private Sent sendWithRetries(Producer producer, String prefix) {
         return sendTen(

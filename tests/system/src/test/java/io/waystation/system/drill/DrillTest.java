@@ -83,8 +83,8 @@ final class DrillTest {
 
     /**
      * Tests that messages lost in site faults are quarantined. The default build runs one
-     * switchover and one site partition. The long tier runs ten switchovers and ten site partitions
-     * or kills.
+     * switchover and one site partition. The long-running test suite runs ten switchovers and ten
+     * site partitions or kills.
      */
     @Test
     @Tag("dr")

@@ -118,7 +118,7 @@ final class FloatingAddressTest {
 
     /**
      * Waits until exactly one host has the floating IP address and that host is not {@code former}.
-     * Returns its number.
+     * Returns that host's number.
      */
     private static int awaitHolder(SwitchedNetwork network, int former) {
         return await().until(
@@ -226,7 +226,10 @@ final class FloatingAddressTest {
                 .untilAsserted(() -> command(network, "cluster check"));
     }
 
-    /** Runs a command once on the first node. It must succeed. */
+    /**
+     * Runs a {@code waystation} command on the first node, without retries. The command must
+     * succeed.
+     */
     private void command(SwitchedNetwork network, String arguments) throws Exception {
         network.run(
                 1, "'%s' %s --home='%s'".formatted(PROGRAM, arguments, directory.resolve("n1")));

@@ -150,8 +150,9 @@ final class FullDiskTest {
     }
 
     /**
-     * Sends a message that no consumer reads. Disk pressure deletes consumed messages up to the
-     * first unread one, and the drill would otherwise report those deletions as losses.
+     * Sends a message that no consumer reads, which prevents retention from deleting later
+     * messages. Under disk pressure, the broker deletes consumed messages up to the first unread
+     * one, and the drill would report those deletions as losses.
      */
     private static void holdRetention(MessageServer server) {
         try (RocketClient client = ClientVersion.V5_5_0.connect(server.nameServer())) {
@@ -185,8 +186,8 @@ final class FullDiskTest {
      * write.
      */
     private void freeSpaceOnceStarted(MessageServer server) {
-        // Files that the node had deleted but still held open were freed only by the kill, so fill
-        // the disk again.
+        // Fill the disk again. Killing the node freed the space of files that it had deleted but
+        // still held open.
         disk.fill("others", 0);
         Thread.startVirtualThread(
                 () -> {

@@ -177,7 +177,8 @@ final class HotPluginTest {
             assertEquals(List.of("before"), stored(client, REMOVAL_TOPIC));
             try (Waystation hasty = Waystation.connect(ClientOptions.of(cluster.nameServers()))) {
                 Producer refused = hasty.producer(ProducerOptions.group("P").timeoutMs(3_000));
-                // A timeout has an unknown outcome, so send until the broker refuses explicitly.
+                // A send that times out may still have been stored, so keep sending until the
+                // broker refuses explicitly.
                 await().until(() -> !refusalOf(refused).mayHaveHappened());
             }
 
@@ -204,8 +205,8 @@ final class HotPluginTest {
     }
 
     /**
-     * Sends synchronously while the change runs, and checks that every send succeeded and is stored
-     * in order.
+     * Sends messages synchronously while the given action runs, and checks that every send
+     * succeeded and is stored in order.
      */
     private void underLoad(String topic, Change change) throws Exception {
         AtomicBoolean ended = new AtomicBoolean();
@@ -272,7 +273,10 @@ final class HotPluginTest {
         void apply() throws IOException;
     }
 
-    /** Applies a change and waits until every node logs the given line once more. */
+    /**
+     * Runs the given action and waits until every node has logged a new occurrence of the given
+     * line.
+     */
     private void doAndAwaitLogs(String line, Change change) throws IOException {
         Map<String, Long> before = new HashMap<>();
         List<String> nodes = nodes();

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Kills a node with SIGKILL at random times under load. The number of kills is 1 by default and 5
- * in the long test tier; {@code -Dkills=} overrides it. {@code -Dseed=} repeats the timing of a
- * run.
+ * in the long-running test suite; {@code -Dkills=} overrides it. {@code -Dseed=} repeats the timing
+ * of a run.
  */
 @Tag("drills")
 final class KillUnderLoadTest {
@@ -62,7 +62,10 @@ final class KillUnderLoadTest {
         }
     }
 
-    /** Validates the drill: it must report a server that restarts without its data. */
+    /**
+     * Tests the drill itself, which must report message loss when a server restarts without its
+     * data.
+     */
     @Test
     @Tag("full")
     void findsThatAServerHasLostItsData() {

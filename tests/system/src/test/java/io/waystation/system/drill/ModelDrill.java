@@ -35,9 +35,10 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
 
 /**
- * Runs seeded operations of real clients (sends, timers, recalls, transactions, offset commits and
- * every POP outcome) against a server that is killed and restarted. Reports each deviation from a
- * model of RocketMQ's guarantees as a violation. Not thread-safe.
+ * Runs seeded random operations with real clients against a server that is killed and restarted.
+ * The operations are sends, scheduled messages, recalls, transactions, offset commits and every POP
+ * outcome. Each deviation from a model of RocketMQ's guarantees is reported as a violation. Not
+ * thread-safe.
  */
 public final class ModelDrill {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -80,7 +81,10 @@ public final class ModelDrill {
         return RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
 
-    /** Runs the operations with the given number of kills, and checks all guarantees. */
+    /**
+     * Runs the client operations, kills and restarts the server the given number of times, and
+     * checks the results against the model.
+     */
     public Report run(int kills) {
         Map<ClientVersion, RocketClient> clients = new EnumMap<>(ClientVersion.class);
         for (ClientVersion version : ClientVersion.values()) {

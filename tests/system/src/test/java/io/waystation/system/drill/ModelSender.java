@@ -55,8 +55,8 @@ final class ModelSender {
     }
 
     /**
-     * Returns the transaction outcome for a key. It is deterministic, so the send and any later
-     * check agree.
+     * Returns whether the transaction of the message with this key commits or rolls back. The
+     * result depends only on the key, so the send and any later transaction check agree.
      */
     private static Outcome outcome(String key) {
         return key.hashCode() % 2 == 0 ? Outcome.COMMIT : Outcome.ROLLBACK;

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Tests how far a committed offset may move back. Times are in seconds, and the commit interval is
- * 5 s.
+ * Tests how far {@link OffsetTimeline} allows a committed consumer offset to move backwards. Times
+ * are in seconds, and the commit interval is 5 s.
  */
 final class OffsetTimelineTest {
     private static final QueueRef QUEUE = new QueueRef("T", "b", 0);

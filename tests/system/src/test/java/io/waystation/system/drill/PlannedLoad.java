@@ -113,8 +113,8 @@ public final class PlannedLoad implements AutoCloseable {
         assertEquals(List.of(), List.copyOf(failures));
         long startNs = System.nanoTime();
         List<Integer> firsts = firstOccurrences();
-        // Read again until all messages are visible. During an election, reads go to a slave, whose
-        // commit position may lag.
+        // Repeat the read until all messages are visible. During an election, reads go to a slave,
+        // whose commit position may lag.
         while (firsts.size() < sent.size() && System.nanoTime() - startNs < TIMEOUT_NS) {
             firsts = firstOccurrences();
         }

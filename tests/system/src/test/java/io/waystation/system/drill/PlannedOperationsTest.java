@@ -50,7 +50,7 @@ final class PlannedOperationsTest {
 
     private final ThreeNodes nodes = new ThreeNodes("sync", Map.of());
 
-    /** The node that receives the commands. */
+    /** The name of the node on which the test runs its operator commands. */
     private String console = "n1";
 
     @BeforeAll
@@ -193,7 +193,7 @@ final class PlannedOperationsTest {
         }
     }
 
-    /** Adds or removes the node's replica. */
+    /** Adds the node's replica to the broker group, or removes it. */
     private void setMember(String node, boolean isMember) {
         nodes.awaitStable(console);
         run("broker-group", isMember ? "add-replica" : "remove-replica", GROUP, node);
@@ -214,7 +214,7 @@ final class PlannedOperationsTest {
         }
     }
 
-    /** Sets the strategy and waits until every replica has applied it. */
+    /** Sets the group's replication strategy and waits until every replica has applied it. */
     private void setStrategy(String wanted) throws Exception {
         run("config", "set", STRATEGY + "=" + wanted);
         nodes.await(

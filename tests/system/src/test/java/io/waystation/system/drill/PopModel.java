@@ -79,7 +79,8 @@ final class PopModel {
     }
 
     /**
-     * Returns those of the given keys that were never delivered or are known to be unacknowledged.
+     * Returns the subset of the given message keys that were never delivered or are known to be
+     * unacknowledged.
      */
     synchronized Set<String> open(Set<String> keys) {
         Set<String> open = new HashSet<>();

@@ -126,7 +126,9 @@ final class QuarantineCommandTest {
         checkAudit(tail);
     }
 
-    /** Checks that every node's election history reports the tail's truncation. */
+    /**
+     * Checks that every node's election history reports the truncation of the quarantined log tail.
+     */
     private void checkHistory(Tail tail) throws Exception {
         String term = tail.row().path("cutByTerm").asText();
         for (String node : ThreeNodes.NAMES) {
@@ -144,7 +146,8 @@ final class QuarantineCommandTest {
     }
 
     /**
-     * Checks that every lost message is quarantined, and returns the first tail that contains any.
+     * Checks that every lost message is quarantined, and returns the first quarantined log tail
+     * that contains a lost message.
      */
     private Tail tailContaining(Set<String> lost) throws Exception {
         List<Tail> tails = new ArrayList<>();
@@ -284,7 +287,7 @@ final class QuarantineCommandTest {
         return bodies;
     }
 
-    /** Exports a tail and returns its message bodies. */
+    /** Exports a quarantined log tail and returns its message bodies. */
     private List<String> export(String node, String id) throws Exception {
         Path out = Files.createTempDirectory(nodes.home(node), "exported");
         JsonNode exported = nodes.run(node, command("export", id, "--out", out.toString()));
@@ -302,7 +305,10 @@ final class QuarantineCommandTest {
         return bodies;
     }
 
-    /** Runs {@code quarantine republish} and returns the number of messages for each result. */
+    /**
+     * Runs {@code quarantine republish} and returns the number of messages for each outcome that
+     * the command reports.
+     */
     private Map<String, Integer> results(Tail tail, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("republish", tail.id()));
         arguments.addAll(List.of(more));

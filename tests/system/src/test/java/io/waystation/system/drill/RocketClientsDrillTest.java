@@ -29,8 +29,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds two unmodified RocketMQ producers to a drill's load: one refreshes routes every second, the
- * other at the default 30 s. The report shows how long each had no acknowledged send.
+ * Adds two unmodified RocketMQ producers to a drill's load. One refreshes its routes every second,
+ * and the other at the default interval of 30 s. The drill report shows how long each producer went
+ * without an acknowledged send.
  */
 @DisabledIfSystemProperty(
         named = "server",

@@ -89,7 +89,7 @@ final class SamplePluginTest {
         }
     }
 
-    /** Atomically installs the built jar, replacing any installed copy. */
+    /** Atomically installs the sample plugin's jar in the node, replacing any installed copy. */
     private void install() throws IOException {
         Path next = Files.copy(BUILT, home.resolve("next.jar"));
         Files.createDirectories(jar.getParent());
@@ -107,7 +107,10 @@ final class SamplePluginTest {
                         response -> response.code() == code && response.remark().contains(why));
     }
 
-    /** Sends a raw probe message to a topic that the load check does not read. */
+    /**
+     * Sends a probe message over a raw connection. It goes to a separate topic, so that it does not
+     * affect the verification of the background load.
+     */
     private Response send() {
         Map<String, String> toQueue0 =
                 Map.of(
@@ -147,7 +150,9 @@ final class SamplePluginTest {
         void apply() throws IOException;
     }
 
-    /** Applies a change and waits until the node logs the given line once more. */
+    /**
+     * Runs the given action and waits until the node has logged a new occurrence of the given line.
+     */
     private void doAndAwaitLog(String line, Change change) throws IOException {
         long before = lines(line);
         change.apply();

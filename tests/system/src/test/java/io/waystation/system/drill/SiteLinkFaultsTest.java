@@ -168,8 +168,8 @@ final class SiteLinkFaultsTest {
                                 1, 1, ClusterPlan.SINGLE, settings, SiteLayout.TWO_AND_WITNESS),
                         Locations.installation().resolve("bin/waystation"),
                         System.out::println);
-        // Healing the site links creates their TCP relays as a side effect. The relays must exist
-        // before the nodes start.
+        // Call heal() for its side effect of creating the TCP relays between the sites. The relays
+        // must exist before the nodes start.
         cluster.sites().heal();
     }
 

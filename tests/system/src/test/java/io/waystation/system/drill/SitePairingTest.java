@@ -58,7 +58,8 @@ final class SitePairingTest {
                             .contains("west"));
             west.cluster().restart(NODE, ThreeNodes.LIMIT);
             east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            // In each of these states, both sites have a master and the link is connected.
+            // Accept any of these link states. In each of them, both sites have a master and the
+            // link is connected.
             awaitLink(east, "unlinked", "blocked", "mirroring");
             east.run(NODE, "topic", "create", TOPIC);
             east.run(NODE, "dr", "reseed", "--site=west", "--group=g1", "--yes");
@@ -69,8 +70,9 @@ final class SitePairingTest {
             sendDeferred(west);
             west.cluster().kill(NODE);
             east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            // Wait until site east has a master. Without --yes the command only prints a preview,
-            // which then includes the log position that the site keeps.
+            // Wait until site east has a master. Without --yes the failover command only prints a
+            // preview. Once there is a master, the preview includes the log position up to which
+            // the site keeps its data.
             east.await(
                     "a failover preview",
                     () ->
@@ -82,7 +84,8 @@ final class SitePairingTest {
             awaitLink(west, "mirroring");
 
             String tail = west.query(NODE, "quarantine", "list").at("/0/id").asText();
-            // Poll the dry run, which succeeds once this site can reach the group's master.
+            // Repeat the command as a dry run until it succeeds, which happens once this site can
+            // reach the group's master.
             JsonNode unused = west.query(NODE, "quarantine", "republish", tail, "--dry-run");
             String first = west.run(NODE, "quarantine", "republish", tail).toString();
             assertTrue(first.contains("not due yet"), first);

@@ -39,7 +39,7 @@ final class SwitchedNetwork implements AutoCloseable {
         return "192.0.2." + (10 + host);
     }
 
-    /** Runs a shell script on a host and returns its output; it must succeed. */
+    /** Runs a shell script on a host and returns its output. The script must succeed. */
     String run(int host, String script) throws Exception {
         Process process = builder(on(host, "sh", "-ec", script)).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -33,7 +33,10 @@ class PartitionTest {
     private static final NodeId CALLER = new NodeId("n1");
     private static final NodeId CALLED = new NodeId("n2");
 
-    /** The timeout of each wait. The transport disconnects a peer after 3 s without traffic. */
+    /**
+     * How long a test waits for an expected event. For comparison, the transport disconnects a peer
+     * after 3 s without traffic.
+     */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Events calledEvents = new Events();

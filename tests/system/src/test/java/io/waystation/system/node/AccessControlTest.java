@@ -69,7 +69,10 @@ final class AccessControlTest extends ClientTest {
     private static final String PASSWORD = "correct horse 7";
     private static final int CONSOLE = FreePorts.allocate(1);
 
-    /** The delay levels redeliver a failed message after one second. */
+    /**
+     * The server under test. Its delay levels are shortened so that a failed message is redelivered
+     * after one second.
+     */
     private static final DedicatedServer SERVER =
             new DedicatedServer(
                     ServerSettings.defaults()

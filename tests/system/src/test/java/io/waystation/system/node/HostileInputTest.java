@@ -49,7 +49,10 @@ import java.util.regex.Pattern;
 final class HostileInputTest extends ClientTest {
     private static final int ROUNDS = 4;
 
-    /** Limit for the growth of the live heap in each round, per connection. */
+    /**
+     * The maximum growth of the node's live heap in each round of invalid input, in KiB per
+     * connection.
+     */
     private static final double GROWTH_KIB_MAX = 32;
 
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
@@ -71,7 +74,10 @@ final class HostileInputTest extends ClientTest {
      */
     private static final int FILES_SLACK = 4;
 
-    /** The heap has a fixed size, so that resizing it does not count as growth. */
+    /**
+     * The server under test. Its heap has a fixed size, so that heap resizing is not mistaken for a
+     * memory leak.
+     */
     private static final DedicatedServer SERVER =
             new DedicatedServer(
                     ServerSettings.defaults()

@@ -113,7 +113,8 @@ final class ResourceLimitsTest extends ClientTest {
                                 InetAddress.getLoopbackAddress(), Integer.parseInt(port.group(1)));
                 open.add(socket);
                 socket.setSoTimeout((int) TIMEOUT.toMillis());
-                // The first response shows that the console has started.
+                // Wait for an HTTP response on the first connection, which shows that the web
+                // console has started.
                 if (open.size() == 1) {
                     assertEquals('H', requestPage(socket));
                 }

@@ -51,7 +51,10 @@ final class DebianContainer {
                         .start();
     }
 
-    /** Waits for the boot and returns a root shell in /packages. */
+    /**
+     * Waits until the container has booted, and returns a root shell whose working directory is
+     * {@code /packages}.
+     */
     Shell awaitShell() {
         long init =
                 Awaitility.await("the container's boot; see target/nspawn.log")

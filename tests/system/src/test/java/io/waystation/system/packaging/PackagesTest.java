@@ -249,7 +249,7 @@ class PackagesTest {
             await(host, "grep -x 'phase = READY' $WAYSTATION_HOME/data/node.state");
         }
         Shell client = hosts.get(1);
-        // A master accepts messages once two replicas are in sync.
+        // Wait until two replicas are in sync, because the master accepts messages only then.
         await(client, "waystation broker-group list --json | grep -E '\"inSync\":.\"n.\",\"n.\"'");
         for (int n = 1; n <= 3; n++) {
             await(client, "waystation topic list --nameserver host" + n + ":9876");
@@ -275,7 +275,8 @@ class PackagesTest {
         await(system, "grep 'Console at' " + LOG);
         assertEquals("", system.run("grep -E ' (WARN|ERROR) |Hazelcast|Vaadin' $1 || true", LOG));
         assertEquals("", system.run("journalctl -u waystation | grep WARN || true"));
-        // The JVM silently ignores an outdated class-data archive, so check that it is mapped.
+        // The JVM silently ignores an outdated class data sharing (CDS) archive, so check that the
+        // archive is mapped into the node's process.
         system.run(
                 "test ! -e /usr/lib/waystation$1 || grep -q $1 /proc/$(systemctl show -P MainPID"
                         + " waystation)/maps",

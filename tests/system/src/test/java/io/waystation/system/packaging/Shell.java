@@ -14,14 +14,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs bash scripts that fail on the first error.
+ * Runs bash scripts, each of which stops at its first failing command.
  *
- * @param prefix the command that enters the machine on which they run
+ * @param prefix the command prefix that runs a script on the target machine, such as inside a
+ *     container
  */
 record Shell(List<String> prefix) {
     static final Shell HOST = new Shell(List.of());
 
-    /** Returns standard output and standard error; the arguments are $1, $2 and so on. */
+    /**
+     * Runs a script and returns its standard output and standard error. The arguments are available
+     * to the script as $1, $2 and so on.
+     */
     String run(String script, Object... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(

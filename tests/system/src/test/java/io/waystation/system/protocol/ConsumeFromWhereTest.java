@@ -33,10 +33,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
 /**
- * Tests where a consumer group without committed offsets starts. As RocketMQ's client documents,
- * the group starts at offset 0 while a queue still has its first message, regardless of the
- * configured start position, so a consumer that starts after its producer misses nothing. The
- * configured position applies once the first message has expired.
+ * Tests where a consumer group without committed offsets starts consuming. While a queue still has
+ * its first message, the group starts at offset 0 regardless of the configured start position, as
+ * RocketMQ's client documents. A consumer that starts after its producer therefore misses nothing.
+ * The configured position applies once the first message has expired.
  */
 final class ConsumeFromWhereTest {
     private static final int COUNT = 40;

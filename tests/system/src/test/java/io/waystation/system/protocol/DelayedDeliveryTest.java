@@ -42,7 +42,9 @@ final class DelayedDeliveryTest extends ClientTest {
     /** The delay of a message that the test recalls before it is due. */
     private static final long SOON_MS = 5_000;
 
-    /** The delay of a recalled message in the test that also kills the server. */
+    /**
+     * The delivery delay of the message that is recalled in the test that also kills the server.
+     */
     private static final long AFTER_KILL_MS = 9_000;
 
     private static final int MESSAGE_ILLEGAL = 13;

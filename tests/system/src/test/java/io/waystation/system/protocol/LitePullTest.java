@@ -110,7 +110,8 @@ final class LitePullTest extends ClientTest {
         LiteConsumer consumer = client.assigned(group, List.of(queue), "*");
         poll(consumer, COUNT);
         consumer.commit(queue, offset);
-        // The client commits without waiting for a response.
+        // Poll until the offset is stored on the server, because the client commits without waiting
+        // for a response.
         PullConsumer tool = client.pullConsumer(group);
         await().until(() -> tool.committed(queue) == offset);
         tool.close();

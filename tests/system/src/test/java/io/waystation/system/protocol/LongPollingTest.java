@@ -27,10 +27,16 @@ import java.util.concurrent.TimeUnit;
 final class LongPollingTest extends ClientTest {
     private static final Duration HELD = Duration.ofSeconds(1);
 
-    /** After this time the server responds even if nothing has woken the pull. */
+    /**
+     * The long-polling timeout, after which the server responds to a pull request even if no
+     * message has arrived.
+     */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(20);
 
-    /** The number of consecutive pulls that each test wakes. */
+    /**
+     * The number of consecutive long-polling pull requests that each test completes by making a
+     * message arrive.
+     */
     private static final int WAKES = 2;
 
     @EachClient

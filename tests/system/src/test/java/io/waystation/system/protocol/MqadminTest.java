@@ -68,7 +68,10 @@ final class MqadminTest extends ClientTest {
         }
     }
 
-    /** RocketMQ changes settings at run time. Waystation refuses and names its settings file. */
+    /**
+     * Tests {@code updateBrokerConfig}. RocketMQ applies the change at run time, but Waystation
+     * refuses it and refers to its settings file.
+     */
     @EachVersion
     void refusesSettingsChangeAndNamesTheFile(ClientVersion version) {
         if (ServerKind.chosen() == ServerKind.WAYSTATION) {
@@ -193,7 +196,10 @@ final class MqadminTest extends ClientTest {
                 "the group is still there");
     }
 
-    /** Only version 5.5.0 has these commands. */
+    /**
+     * Tests the commands that update several topics or consumer groups from a file. Only {@code
+     * mqadmin} 5.5.0 has them.
+     */
     @Test
     void listsOfTopicsAndGroups(@TempDir Path directory) throws IOException {
         RocketClient client = connect(ClientVersion.V5_5_0);
@@ -424,8 +430,8 @@ final class MqadminTest extends ClientTest {
     }
 
     /**
-     * Sends {@code count} messages, starts a consumer, and waits until it has committed all of
-     * them.
+     * Sends {@code count} messages, starts a consumer, and waits until it has committed its offsets
+     * past all of them.
      */
     private void consume(RocketClient client, int count) {
         Producer producer = client.producer("P-fill-" + group);

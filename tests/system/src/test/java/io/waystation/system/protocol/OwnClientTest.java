@@ -63,8 +63,8 @@ final class OwnClientTest extends ClientTest {
     private static final int QUEUES = 4;
 
     /**
-     * A timeout that is long enough never to expire in a test. If it did expire, the retried send
-     * or the repeated POP delivery would cause a duplicate.
+     * The send timeout and POP invisible time, long enough never to expire in a test. If it did
+     * expire, the retried send or the repeated POP delivery would cause a duplicate.
      */
     private static final int LONG_TIMEOUT_MS = 120_000;
 
@@ -72,7 +72,8 @@ final class OwnClientTest extends ClientTest {
     private static final long DELAY_MS = 1_000;
 
     /**
-     * The limit of transaction checks is so high that no transaction is discarded during a test.
+     * The server under test. It allows so many transaction checks that it discards no transaction
+     * during a test.
      */
     private static final DedicatedServer SERVER =
             new DedicatedServer(TransactionTest.frequentChecks(1_000));
@@ -337,7 +338,9 @@ final class OwnClientTest extends ClientTest {
                 .invisibleMs(5 * LONG_TIMEOUT_MS);
     }
 
-    /** Pops until all expected bodies have arrived, and fails on a duplicate. */
+    /**
+     * Pops messages until all expected bodies have arrived, and fails if a message arrives twice.
+     */
     private static Map<String, PoppedMessage> pop(
             PopConsumer consumer, Collection<String> expected) {
         Map<String, PoppedMessage> popped = new HashMap<>();

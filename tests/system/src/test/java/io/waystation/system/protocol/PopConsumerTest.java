@@ -37,8 +37,8 @@ final class PopConsumerTest extends ClientTest {
     private static final long INVISIBLE_MS = 60_000;
 
     /**
-     * The invisibility time after which messages that are unacknowledged at the kill are
-     * redelivered.
+     * The POP invisible time of the messages that are still unacknowledged when the server is
+     * killed. They are redelivered after this time.
      */
     private static final long OPEN_MS = 15_000;
 
@@ -123,8 +123,8 @@ final class PopConsumerTest extends ClientTest {
     }
 
     /**
-     * Returns whether the message is consumed. For a body that starts with "open", blocks until the
-     * server has been killed and returns false.
+     * Handles a delivered message and returns whether it should be acknowledged. If the body starts
+     * with "open", blocks until the server has been killed and returns false.
      */
     private static boolean isDone(Received message, CountDownLatch killed) {
         if (message.body().startsWith("open")) {

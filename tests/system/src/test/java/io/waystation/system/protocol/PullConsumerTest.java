@@ -136,8 +136,8 @@ final class PullConsumerTest extends ClientTest {
     }
 
     /**
-     * Commits an offset. Retries only with RocketMQ, which refuses a group's offsets until the
-     * consumer's first heartbeat.
+     * Commits a consumer offset. If the server is Apache RocketMQ, retries the commit, because
+     * RocketMQ refuses a group's offsets until the consumer's first heartbeat.
      */
     private static void commit(PullConsumer consumer, QueueRef queue, long offset) {
         if (ServerKind.chosen() == ServerKind.WAYSTATION) {

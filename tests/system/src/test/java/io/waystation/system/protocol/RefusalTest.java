@@ -34,7 +34,10 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Tests the response codes of invalid requests, and that the next valid request is served. */
+/**
+ * Tests that invalid requests get the right response codes, and that the server still serves a
+ * valid request afterwards.
+ */
 final class RefusalTest extends ClientTest {
     private static final int SEND_V2 = 310;
     private static final int PULL = 11;
@@ -127,8 +130,8 @@ final class RefusalTest extends ClientTest {
     }
 
     /**
-     * RocketMQ enforces the write permission only through the route, so the test does not apply to
-     * it.
+     * Tests that the broker refuses a send to a topic without write permission. Skipped for Apache
+     * RocketMQ, which enforces that permission only through the route.
      */
     @EachClient
     void refusesToWriteWithoutPermission(ClientVersion version) {

@@ -46,8 +46,8 @@ final class TransactionTest extends ClientTest {
     private final Queue<String> checked = new ConcurrentLinkedQueue<>();
 
     /**
-     * Returns settings that check an open transaction after one second and then every second, at
-     * most {@code checksMax} times.
+     * Returns server settings with which the broker checks an open transaction after one second and
+     * then every second, at most {@code checksMax} times.
      */
     static ServerSettings frequentChecks(int checksMax) {
         boolean isRocketMq = ServerKind.chosen() == ServerKind.ROCKETMQ;

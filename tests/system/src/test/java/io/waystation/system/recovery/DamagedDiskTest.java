@@ -98,7 +98,10 @@ final class DamagedDiskTest {
         return "message " + message + PADDING;
     }
 
-    /** Returns the number of distinct messages; repeats a failed pull, as a consumer does. */
+    /**
+     * Reads the entire topic and returns the number of distinct messages. Retries a failed pull, as
+     * a consumer does.
+     */
     private static int read(ThreeNodes nodes) throws Exception {
         Set<String> bodies = new HashSet<>();
         try (Waystation client = nodes.connect()) {
@@ -182,8 +185,8 @@ final class DamagedDiskTest {
     }
 
     /**
-     * Zeroes the last leaf page below the root of the newest LMDB commit. That page lists chunks of
-     * records.
+     * Corrupts an LMDB file by zeroing the last leaf page of the B-tree in its newest commit. That
+     * page lists chunks of log records.
      */
     private static void zeroALeaf(Path file) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());

@@ -127,7 +127,7 @@ final class GrownCluster implements AutoCloseable {
         }
     }
 
-    /** Copies the home of a stopped node, and gives the copy its own ports. */
+    /** Copies the home directory of a stopped node, and assigns new ports to the copy. */
     void copy(String node, String copy) throws Exception {
         Process cp =
                 new ProcessBuilder("cp", "-a", home(node).toString(), home(copy).toString())
@@ -216,7 +216,8 @@ final class GrownCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until a node reports that the group has a master and that all members can take over.
+     * Waits until the given node reports that the broker group has a master and that every member
+     * is eligible to take over as master.
      */
     void awaitStable(String node) {
         await("a stable group", () -> ThreeNodes.areStable(json(node, "broker-group", "list")));

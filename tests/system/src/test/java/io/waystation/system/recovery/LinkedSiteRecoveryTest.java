@@ -74,7 +74,8 @@ final class LinkedSiteRecoveryTest {
             sites.await("b1", "b", "disconnected");
             send(nameServers[1], "g1");
             sites.json("b1", "broker-group create g2 --members b1");
-            // Poll the preview, which succeeds once the name server routes to the new master.
+            // Repeat the command as a dry run until it succeeds, which happens once the name server
+            // routes to the new group's master.
             eventually()
                     .until(
                             () -> sites.run("b1", "broker-group spread-topics g2 --dry-run"),

@@ -49,7 +49,10 @@ final class LostConsumerWorkTest {
     private static final int MESSAGES = 20;
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** Retries wait for an hour, so none is delivered before it is lost. */
+    /**
+     * The node under test. Its retry delay is one hour, so that no retry message is delivered
+     * before the test simulates the data loss.
+     */
     private final MessageServer node =
             ServerKind.WAYSTATION.create(
                     ServerSettings.defaults()
@@ -195,8 +198,8 @@ final class LostConsumerWorkTest {
     }
 
     /**
-     * Runs a command that must succeed. Returns its parsed output with {@code --json}, and
-     * otherwise an empty object.
+     * Runs a {@code waystation} command that must succeed. Returns its parsed output if the command
+     * has the {@code --json} option, and otherwise an empty JSON object.
      */
     private JsonNode run(String... command) throws IOException {
         CommandLine.Outcome outcome = CommandLine.runOnNode(node.directory(), command);

@@ -169,7 +169,10 @@ final class LostQuorumTest {
         nodes.run(SURVIVOR, "topic", "create", TOPIC);
     }
 
-    /** Waits for three voters, and for three replicas of each group under its own strategy. */
+    /**
+     * Waits until the controller has three voters again, and each broker group has three in-sync
+     * replicas and uses its original replication strategy.
+     */
     private static void awaitComplete(ThreeNodes nodes) {
         eventually()
                 .untilAsserted(

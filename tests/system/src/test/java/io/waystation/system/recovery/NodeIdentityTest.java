@@ -207,7 +207,8 @@ final class NodeIdentityTest {
                 IntStream.range(first, first + count).mapToObj(i -> "order " + i).toList();
         try (Waystation client = cluster.connect();
                 Producer producer = client.producer(ProducerOptions.group("orders"))) {
-            // The first send waits for a route.
+            // Send the first message synchronously, so that the producer has the topic's route
+            // before the asynchronous sends begin.
             producer.send(Message.of(TOPIC, bodies.getFirst()));
             bodies.stream()
                     .skip(1)

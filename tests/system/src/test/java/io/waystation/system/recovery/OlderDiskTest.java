@@ -45,7 +45,10 @@ final class OlderDiskTest {
     private static final String TOPIC = "Orders";
     private static final int MESSAGES = 1_000;
 
-    /** Makes the controller wait for the third node even if that node starts slowly. */
+    /**
+     * Settings that make the controller wait for the third node before it elects a master, even if
+     * that node starts slowly.
+     */
     private static final Map<String, String> LONG_WAIT =
             Map.of("controller.recoveryWaitMs", "600000");
 
@@ -141,7 +144,10 @@ final class OlderDiskTest {
         }
     }
 
-    /** Returns the receipt of the last message. */
+    /**
+     * Sends {@code count} messages synchronously, records them as acknowledged, and returns the
+     * receipt of the last one.
+     */
     private SendReceipt send(ThreeNodes nodes, int count) {
         int timeoutMs = (int) ThreeNodes.LIMIT.toMillis();
         try (Waystation client = nodes.connect();

@@ -71,7 +71,8 @@ final class RetainedStoreTest {
                                     .contains(ID));
             nodes.run("n2", "quarantine", "export", ID, "--out", out.toString());
             assertEquals(MESSAGES, Files.readAllLines(out.resolve("messages.jsonl")).size());
-            // Poll the dry run, which succeeds once n2 can reach the master.
+            // Repeat the command as a dry run until it succeeds, which happens once n2 can reach
+            // the master.
             nodes.query("n2", "quarantine", "republish", ID, "--dry-run");
             assertEquals(
                     List.of("stored already"),

@@ -52,8 +52,9 @@ final class CommandSyntax {
     }
 
     /**
-     * Adds one line for each number of values that an argument accepts. If a later release accepts
-     * more values, the description only gains lines, which counts as compatible.
+     * Adds one description line for each number of values that a command-line argument accepts. If
+     * a later release accepts more values, its description only gains lines, so the comparison
+     * treats the change as compatible.
      */
     private static void describeArgument(String name, Object argument, Set<String> lines)
             throws ReflectiveOperationException {

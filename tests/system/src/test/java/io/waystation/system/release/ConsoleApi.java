@@ -37,7 +37,7 @@ public final class ConsoleApi implements AutoCloseable {
         root = "http://127.0.0.1:" + settings.getProperty("console.port") + "/api/v1";
     }
 
-    /** Creates the account and the client user. */
+    /** Creates the console account and the messaging client user, both named {@link #USER}. */
     public void createUsers() throws IOException, InterruptedException {
         get("/openapi.json");
         String code = Files.readString(home.resolve("data/setup-code")).strip();

@@ -103,7 +103,7 @@ final class Deployment implements AutoCloseable {
         return cluster;
     }
 
-    /** Returns the release that was installed last. */
+    /** Returns the release that was most recently installed on any of the nodes. */
     Release release() {
         return release;
     }
@@ -125,7 +125,7 @@ final class Deployment implements AutoCloseable {
         cluster.awaitInSync(TIMEOUT);
     }
 
-    /** Restarts one node with a release, and waits until all replicas are in sync. */
+    /** Restarts one node with the given release, and waits until all replicas are in sync. */
     void install(String node, Release next) {
         release = next;
         reopen();
@@ -142,12 +142,18 @@ final class Deployment implements AutoCloseable {
         cluster = LocalCluster.open(directory, release.program(), line -> {});
     }
 
-    /** Runs a command once on the first node. It must succeed. */
+    /**
+     * Runs a {@code waystation} command on the first node, without retries. The command must
+     * succeed.
+     */
     String run(String... command) throws IOException, InterruptedException {
         return runAt(nodes().getFirst(), command);
     }
 
-    /** Runs a command once on a node. It must succeed. */
+    /**
+     * Runs a {@code waystation} command on the given node, without retries. The command must
+     * succeed.
+     */
     String runAt(String node, String... command) throws IOException, InterruptedException {
         return release.run(directory.resolve(node), command);
     }
@@ -198,13 +204,16 @@ final class Deployment implements AutoCloseable {
         }
     }
 
-    /** Waits until nothing blocks finalization, and then finalizes the upgrade. */
+    /**
+     * Waits until a dry run of {@code cluster finalize-upgrade} succeeds, and then finalizes the
+     * upgrade.
+     */
     void finalizeUpgrade(String node) throws IOException, InterruptedException {
         queryAt(node, "cluster", "finalize-upgrade", "--dry-run");
         runAt(node, "cluster", "finalize-upgrade");
     }
 
-    /** Waits until the mirror site follows the primary. */
+    /** Waits until the mirror site is replicating from the primary site. */
     void awaitMirroring() {
         cluster.start(TIMEOUT);
     }
@@ -222,7 +231,10 @@ final class Deployment implements AutoCloseable {
         awaitMirroring();
     }
 
-    /** Enforces TLS, and saves the CA as the operator would for clients. */
+    /**
+     * Makes the nodes require TLS, and saves the CA certificate to a file for clients to trust, as
+     * an operator would.
+     */
     void enforceTls(ConsoleApi api) throws IOException, InterruptedException {
         // TLS requires feature level 2, which a new cluster reaches shortly after its start.
         eventually()
@@ -251,7 +263,10 @@ final class Deployment implements AutoCloseable {
         return Files.readAllLines(directory.resolve(node).resolve("log/waystation.log"));
     }
 
-    /** Runs a command of the current release once. */
+    /**
+     * Runs a {@code waystation} command of the current release on a node, without retries, and
+     * returns its exit code and output.
+     */
     Outcome attempt(String node, String... command) {
         return CommandLine.runOnNode(directory.resolve(node), command);
     }

@@ -56,10 +56,11 @@ final class ExitCodes {
     }
 
     /**
-     * Runs a fixed list of commands and returns one line for each, with its exit code.
+     * Runs a fixed list of {@code waystation} commands and returns one line for each, with its exit
+     * code.
      *
-     * @param commands the release that determines which commands are run
-     * @param release the installation whose program runs them
+     * @param commands the release whose set of commands is run
+     * @param release the installation that executes the commands
      */
     static List<String> describe(Released commands, Release release, Deployment nodes)
             throws IOException, InterruptedException {

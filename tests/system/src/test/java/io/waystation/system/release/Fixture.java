@@ -27,7 +27,8 @@ import java.util.zip.ZipOutputStream;
  * An archive of data directories that an earlier release wrote before its nodes were killed,
  * together with their expected content.
  *
- * @param name a replication strategy, or {@link #SITES}
+ * @param name the name of the replication strategy that the nodes used, or {@link #SITES} for the
+ *     two-site fixture
  */
 record Fixture(Released release, String name) {
 
@@ -98,7 +99,10 @@ record Fixture(Released release, String name) {
         return ThreeNodes.JSON.readValue(directory.resolve(EXPECTED).toFile(), Expected.class);
     }
 
-    /** Starts the nodes on this fixture and checks all of its content. */
+    /**
+     * Unpacks this fixture into the nodes' directories, starts the nodes, and verifies all of the
+     * fixture's content.
+     */
     void openAndVerify(Deployment nodes) throws Exception {
         Expected expected = unpack(nodes.directory());
         assumeValid(nodes.directory().resolve(AUTHORITY));
@@ -120,7 +124,10 @@ record Fixture(Released release, String name) {
         }
     }
 
-    /** Starts nodes that have the data of this fixture, and checks all of its content. */
+    /**
+     * Starts nodes that already have this fixture's data, and verifies all of the fixture's
+     * content.
+     */
     void startAndVerify(Deployment nodes, Expected expected) throws Exception {
         nodes.reopen();
         nodes.cluster().start(nodes.nodes(), Deployment.TIMEOUT);

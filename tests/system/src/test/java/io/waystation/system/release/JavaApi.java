@@ -29,7 +29,10 @@ final class JavaApi {
 
     private JavaApi() {}
 
-    /** Returns the modules of a release that programs are compiled against. */
+    /**
+     * Returns the names of the release's public API modules, which applications and plugins are
+     * compiled against.
+     */
     static List<String> modules(Released release) {
         return release.hasLevelTwo()
                 ? List.of("spi", "client", "wire", "jms-javax", "jms-jakarta")

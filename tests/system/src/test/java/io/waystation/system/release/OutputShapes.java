@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Records the structure of a running fixture's output, for comparison between releases: HTTP
- * routes, JSON fields with their types, table columns and metrics.
+ * Records the structure (shape) of the output of nodes that run a fixture, for comparison between
+ * releases. It covers HTTP routes, JSON fields with their types, table columns and metrics.
  */
 final class OutputShapes {
 
@@ -92,7 +92,10 @@ final class OutputShapes {
     /** The paths of empty arrays and maps, for which the shape of the elements is unknown. */
     private final Set<String> empty = new TreeSet<>();
 
-    /** Records all shapes, and sends each write request once. */
+    /**
+     * Queries the nodes and records the structure of all their output. Also sends each of the
+     * {@link WriteRequests} once.
+     */
     OutputShapes(Fixture fixture, Deployment nodes) throws IOException, InterruptedException {
         this(fixture, nodes, true);
     }
@@ -194,7 +197,7 @@ final class OutputShapes {
         }
         nodes.awaitWritable();
         new WriteRequests(api, this::add).send(nodes);
-        // The last request may have moved the master.
+        // Wait again, because the last write request may have made another node the master.
         nodes.awaitWritable();
         String receipt = nodes.run((SEND + " --json --timeout=60").split(" ", -1));
         add("waystation " + SEND + " --json $", ThreeNodes.JSON.readTree(receipt));

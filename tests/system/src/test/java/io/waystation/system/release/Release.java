@@ -73,7 +73,7 @@ record Release(Path tree) {
         return execute(command(home, arguments));
     }
 
-    /** Runs a {@code waystation} command that may fail. */
+    /** Runs a {@code waystation} command that may fail, and returns its exit code. */
     int exitCode(Path home, String... arguments) throws IOException, InterruptedException {
         return equals(CURRENT)
                 ? CommandLine.runOnNode(home, arguments).code()
@@ -133,7 +133,10 @@ record Release(Path tree) {
         }
     }
 
-    /** Returns a class loader for a module and its libraries, isolated from the test's. */
+    /**
+     * Returns a class loader for a module of this release and its libraries, isolated from the
+     * test's class loader.
+     */
     URLClassLoader classLoader(String module) throws IOException {
         List<URL> urls = new ArrayList<>();
         for (Path jar :

@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Writes the fixtures and baselines with the latest release; see {@code
- * tests/system/releases/README.md}.
+ * Records the data fixtures and API baselines for the compatibility tests, by running the latest
+ * release. See {@code tests/system/releases/README.md}.
  */
 @EnabledIfSystemProperty(named = "waystation.record", matches = "true")
 final class ReleaseRecorder {
@@ -180,7 +180,8 @@ final class ReleaseRecorder {
                 Producer producer =
                         client.producer(
                                 ProducerOptions.group("Tail").timeoutMs(UNCOMMITTED_SEND_MS))) {
-            // The short timeout can expire while this producer connects and the topic is created.
+            // Retry the first send, because the producer's short timeout can expire while it
+            // connects and the topic is created.
             Deployment.eventually()
                     .untilAsserted(() -> producer.send(Message.of("Tail", "committed")));
             cluster.awaitInSync(Deployment.TIMEOUT);

@@ -6,7 +6,7 @@ import io.waystation.system.server.Locations;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The releases whose programs and data must keep working. */
+/** The earlier releases with which the current build must stay compatible. */
 enum Released {
     FIRST("fe3234f", 1),
     SECOND("fe6c2e70", 2);
@@ -24,7 +24,10 @@ enum Released {
         return level;
     }
 
-    /** Returns whether the release has JMS, TLS, metrics and the other features of level 2. */
+    /**
+     * Returns whether the release supports feature level 2, which adds JMS, TLS and metrics, among
+     * other features.
+     */
     boolean hasLevelTwo() {
         return level >= FeatureLevel.V2.number();
     }
@@ -35,8 +38,9 @@ enum Released {
     }
 
     /**
-     * Returns the tree that {@code -Dwaystation.release.COMMIT} names, or builds it from git
-     * history.
+     * Returns this release's installation. Uses the directory given by {@code
+     * -Dwaystation.release.COMMIT} if that property is set, and otherwise builds the release from
+     * the Git history.
      */
     Release installed() throws IOException, InterruptedException {
         String given = System.getProperty("waystation.release." + commit, "");

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests that the current release opens the homes and backups of earlier releases without loss, and
- * that the output on which scripts rely is unchanged.
+ * Tests that the current release opens the node home directories and backups of earlier releases
+ * without data loss. Also tests that the command and API output on which scripts rely is unchanged.
  */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class ReleasedDataTest {
@@ -130,7 +130,8 @@ final class ReleasedDataTest {
         if (first.missingOf(golden).isEmpty()) {
             return;
         }
-        // Metrics and history are sampled periodically, so some lines appear later.
+        // Retry the comparison. Metrics and history are sampled periodically, so some expected
+        // output lines appear only after a while.
         Deployment.eventually()
                 .untilAsserted(
                         () ->

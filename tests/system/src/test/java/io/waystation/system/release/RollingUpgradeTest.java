@@ -78,8 +78,8 @@ final class RollingUpgradeTest {
                 assertEquals(from.level(), nodes.featureLevel(Deployment.FIRST));
                 nodes.finalizeUpgrade(Deployment.FIRST);
                 load.awaitMore();
-                // This restart causes the first election and the first node start at the new
-                // feature level.
+                // Restart a node, to test the first election and the first node start after
+                // finalization has raised the feature level.
                 nodes.install(Deployment.FIRST, Release.CURRENT);
                 load.awaitMore();
                 load.check();

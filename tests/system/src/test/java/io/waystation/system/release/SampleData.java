@@ -35,13 +35,13 @@ import java.util.stream.Collectors;
 
 /**
  * Test data that is written under one release and verified under another: messages, a consumer
- * offset, timers, a half message and POP receipts. Verification consumes the data.
+ * offset, scheduled messages, a half message and POP receipts. Verification consumes the data.
  *
- * @param name the prefix of all topics and groups
- * @param messages every field of the ordinary messages, as the release that wrote them returned
+ * @param name the prefix of all topic and consumer group names
+ * @param messages all fields of the ordinary messages, as read back from the release that wrote
  *     them
- * @param dueMs the time at which the earlier timer fires and the POP receipts expire
- * @param recallHandle the recall handle of a timer that is due in decades
+ * @param dueMs the time at which the earlier scheduled message is due and the POP receipts expire
+ * @param recallHandle the recall handle of a scheduled message that is due decades from now
  */
 record SampleData(String name, List<String> messages, long dueMs, String recallHandle) {
 

@@ -40,7 +40,8 @@ final class SiteUpgradeTest {
 
                 nodes.install("b1", Release.CURRENT);
                 switchOver(nodes, "b", load);
-                // Records that the new release wrote as the primary must not prevent a downgrade.
+                // Downgrade site b. The records that the new release wrote while b was the primary
+                // must not prevent this.
                 nodes.install("b1", previous);
                 nodes.install("a1", Release.CURRENT);
                 switchOver(nodes, "a", load);

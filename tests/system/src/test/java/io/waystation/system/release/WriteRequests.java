@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Sends the released API's write requests, whose responses {@link OutputShapes} records. The
- * sequence can be repeated on the same nodes.
+ * Sends the state-changing requests of the released HTTP API, so that {@link OutputShapes} can
+ * record their responses. The sequence can be repeated on the same nodes.
  */
 final class WriteRequests {
     private final ConsoleApi api;

@@ -35,7 +35,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Tests three nodes, each of whose name servers serves the routes of all three. */
+/**
+ * Tests a cluster of three nodes, in which each node's name server must serve the routes of all
+ * three nodes.
+ */
 @ExtendWith(LogOnFailure.class)
 @DisabledIfSystemProperty(
         named = "server",
@@ -48,8 +51,8 @@ final class NameServerClusterTest {
     private static final int QUEUES = 4;
 
     /**
-     * The timeout of each wait. A killed node is detected when its sockets close, but clients
-     * refresh routes and rebalance only every 20 to 30 s.
+     * How long a test waits for an expected condition. A killed node is detected as soon as its
+     * sockets close, but clients refresh routes and rebalance only every 20 to 30 s.
      */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 

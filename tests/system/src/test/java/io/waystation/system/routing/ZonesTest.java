@@ -79,7 +79,10 @@ final class ZonesTest {
     private final Map<String, Producer> producers = new TreeMap<>();
     private final List<RocketClient> clients = new ArrayList<>();
 
-    /** The zones in which the rebalancing group received each message, by body. */
+    /**
+     * The zones in which the rebalancing (non-POP) consumer group received each message, keyed by
+     * message body.
+     */
     private final Map<String, Set<String>> pushReceivers = new ConcurrentHashMap<>();
 
     private final Map<String, Set<String>> popReceivers = new ConcurrentHashMap<>();

@@ -15,7 +15,10 @@ import java.util.UUID;
 final class RocketTlsClient {
     private RocketTlsClient() {}
 
-    /** Runs the client with the properties that docs/tls.md gives, and returns its output. */
+    /**
+     * Runs the client process with the TLS system properties documented in {@code docs/tls.md}, and
+     * returns its output.
+     */
     static String run(ClientVersion version, String nameServer, Path authorities) throws Exception {
         Process process =
                 new ProcessBuilder(
