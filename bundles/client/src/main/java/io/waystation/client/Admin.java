@@ -40,9 +40,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Administers topics, consumer groups and messages. Methods block until they have all responses. An
- * operation on several brokers contacts them in turn and stops at the first failure. A change
- * without a response fails with {@link Failure#UNCERTAIN} and is not retried. Thread-safe.
+ * Administers topics, consumer groups and messages. Each method blocks until all of its requests
+ * have been answered. An operation on several brokers contacts them one after another and stops at
+ * the first failure. If a request that changes something gets no response, it fails with {@link
+ * Failure#UNCERTAIN} and is not retried. Thread-safe.
  */
 public final class Admin {
 
@@ -62,10 +63,10 @@ public final class Admin {
     }
 
     /**
-     * Returns a broker's runtime information: RocketMQ's keys and additional {@code waystation.…}
-     * keys.
+     * Returns a broker's runtime statistics as key-value pairs. The result has RocketMQ's keys, and
+     * additional keys that start with {@code waystation.}.
      *
-     * @param address {@code host:port}
+     * @param address the broker's address, as {@code host:port}
      */
     public Map<String, String> brokerRuntime(String address) {
         return runtime(address, request(RequestCode.GET_BROKER_RUNTIME_INFO));
@@ -100,8 +101,8 @@ public final class Admin {
      *
      * @param action {@code status} to change nothing, {@code release} to free disk space by
      *     deleting the oldest messages, or {@code resume} to end a pause of age-based retention
-     * @param position for {@code release}, the log position beyond which nothing is deleted; pass
-     *     the {@code releasePosition} of an earlier status
+     * @param position for {@code release}, the log position up to which messages may be deleted;
+     *     pass the {@code releasePosition} value that an earlier call returned
      */
     public Map<String, String> controlRetention(String address, String action, long position) {
         RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
@@ -113,12 +114,12 @@ public final class Admin {
     }
 
     /**
-     * Returns a digest of a replica's topics, groups, offsets, timers and half messages. Replicas
-     * that have applied the same log return the same digest. Waystation only; reads the entire
-     * state.
+     * Returns a digest of a replica's topics, consumer groups, offsets, scheduled messages and half
+     * messages. Replicas that have applied the same log return the same digest. The broker reads
+     * all of this data to compute it. Waystation only.
      *
-     * @param address {@code host:port}
-     * @return empty while the state is changing
+     * @param address the replica's address, as {@code host:port}
+     * @return the digest, or an empty string while the replica's data is changing
      */
     public String stateDigest(String address) {
         RemotingCommand request =
@@ -164,10 +165,10 @@ public final class Admin {
     }
 
     /**
-     * Refreshes an earlier result of {@link #topicSettings(Settings)}. A broker sends its topic
-     * settings only if they have changed.
+     * Fetches the settings of all topics, reusing an earlier snapshot where possible. A broker
+     * sends its topic settings only if they have changed since that snapshot.
      *
-     * @return {@code known} if nothing has changed
+     * @return the new snapshot, or {@code known} if nothing has changed
      */
     public Settings<TopicConfig> topicSettings(Settings<TopicConfig> known) {
         return refreshSettings(known, RequestCode.GET_ALL_TOPIC_CONFIG, TopicConfig::decodeTable);
@@ -230,9 +231,9 @@ public final class Admin {
     }
 
     /**
-     * Returns access to the topics of one broker group.
+     * Returns an interface for administering the topics of one broker group.
      *
-     * @throws WaystationException UNAVAILABLE while it has no master
+     * @throws WaystationException ({@code UNAVAILABLE}) if the broker group currently has no master
      */
     public GroupTopics topicsOf(String brokerGroup) {
         BrokerData group = cluster().brokers().get(brokerGroup);
@@ -259,8 +260,8 @@ public final class Admin {
                                                     .add("topic", topic),
                                     response -> true));
         } catch (WaystationException e) {
-            // Ignore "not supported": a name server that receives deletions from the brokers does
-            // not need this request.
+            // Ignore a "not supported" response. Such a name server learns of deleted topics from
+            // the brokers, so it does not need this request.
             if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
             }
@@ -304,7 +305,10 @@ public final class Admin {
         return groups(Settings.unknown()).all();
     }
 
-    /** Refreshes an earlier result, like {@link #topicSettings(Settings)}. */
+    /**
+     * Fetches the settings of all consumer groups, reusing an earlier snapshot for the brokers
+     * whose settings have not changed.
+     */
     public Settings<SubscriptionGroupConfig> groups(Settings<SubscriptionGroupConfig> known) {
         return refreshSettings(
                 known,
@@ -334,7 +338,10 @@ public final class Admin {
         }
     }
 
-    /** Returns a group's progress in each queue for which it has an offset. */
+    /**
+     * Returns a consumer group's progress in each queue for which the group has committed an
+     * offset.
+     */
     public Map<MessageQueue, ConsumeOffset> progress(String group) {
         Map<MessageQueue, ConsumeOffset> queues = new LinkedHashMap<>();
         consumeStats(group).forEach(stats -> queues.putAll(stats.queues()));
@@ -400,13 +407,13 @@ public final class Admin {
     }
 
     /**
-     * Resets a group's offsets in all queues of a topic to the first message stored at or after a
-     * time.
+     * Resets a consumer group's offsets in all queues of a topic to the first message stored at or
+     * after the given time.
      *
-     * @param epochMs the time, or -1 for the end of each queue
+     * @param epochMs the time in epoch ms, or -1 for the end of each queue
      * @return the new offset of each queue
-     * @throws WaystationException REFUSED if members are connected, since they would overwrite the
-     *     offsets
+     * @throws WaystationException ({@code REFUSED}) if members of the group are connected, because
+     *     they would overwrite the new offsets
      */
     public Map<MessageQueue, Long> resetOffsets(String group, String topic, long epochMs) {
         if (!members(group).isEmpty()) {
@@ -445,7 +452,10 @@ public final class Admin {
         return messages.byId(topic, id);
     }
 
-    /** Returns whether a message with this producer-assigned id is stored or is a half message. */
+    /**
+     * Returns whether the topic has a message with this producer-assigned id. Half messages
+     * (uncommitted transactional messages) also count.
+     */
     public boolean hasMessageOrHalf(String topic, String id) {
         return messages.hasMessageOrHalf(topic, id);
     }

@@ -83,8 +83,9 @@ final class ClientCore implements AutoCloseable {
     }
 
     /**
-     * Arranges for all routes to be refreshed when a new name server connection closes. The refresh
-     * subscribes this client to route changes on another name server.
+     * Registers a close listener on a newly opened name server connection. When the connection
+     * closes, the listener refreshes all topic routes, which subscribes this client to route
+     * changes on another name server.
      */
     private void nameServerConnected(String address, RemotingChannel channel) {
         channel.onClose(
@@ -200,7 +201,7 @@ final class ClientCore implements AutoCloseable {
         };
     }
 
-    /** Registers a producer or consumer, which is closed before the client closes. */
+    /** Registers a producer or consumer, so that closing the client closes it first. */
     void register(AutoCloseable resource) {
         if (closed) {
             throw new WaystationException(Failure.CLOSED, "the client is closed");

@@ -91,7 +91,8 @@ final class ClientIds {
                 return address;
             }
         } catch (UnknownHostException e) {
-            // The host name does not resolve, so a random address keeps this host's ids unique.
+            // The host name does not resolve. Fall back to a random address, so that this host's
+            // ids still differ from those of other hosts.
         }
         byte[] random = new byte[Integer.BYTES];
         RANDOM.nextBytes(random);

@@ -51,8 +51,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets the client id, which must be unique within its groups. Default: address, process id and
-     * a random suffix.
+     * Sets the client id, which must be unique among the members of each group that this client
+     * joins. The default consists of the host's address, the process id and a random suffix.
      */
     public ClientOptions clientId(String id) {
         if (id.isEmpty()) {
@@ -74,7 +74,10 @@ public final class ClientOptions {
         return this;
     }
 
-    /** Sets the route refresh interval; default 30,000 ms. Failures refresh routes immediately. */
+    /**
+     * Sets the interval at which topic routes are refreshed; default 30,000 ms. A failed request
+     * also triggers an immediate refresh.
+     */
     public ClientOptions routeRefreshMs(int ms) {
         routeRefreshMs = positive(ms, "routeRefreshMs");
         return this;
@@ -105,9 +108,10 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets credentials that can change while the client runs.
+     * Sets a supplier of credentials, so that they can change while the client runs.
      *
-     * @param keys called for each request, on any thread; must not block
+     * @param keys supplies the current credentials. It is called for each request, on any thread,
+     *     and must not block
      */
     public ClientOptions credentials(Supplier<Optional<Credentials>> keys) {
         credentials = keys;

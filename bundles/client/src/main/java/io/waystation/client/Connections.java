@@ -33,7 +33,7 @@ final class Connections {
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();
 
     /**
-     * Creates an empty pool.
+     * Creates an empty connection pool.
      *
      * @param onOpen called for each new connection on its I/O thread, before anything is sent on
      *     the connection

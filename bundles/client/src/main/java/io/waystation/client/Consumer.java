@@ -82,8 +82,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Waits for running listeners ({@link ConsumerOptions#closeTimeoutMs}), commits the offsets and
-     * leaves the group. Prefetched messages go to other members. Must not be called from a
+     * Closes the consumer. It waits for running listeners for up to {@link
+     * ConsumerOptions#closeTimeoutMs}, commits the offsets and leaves the group. Messages that were
+     * prefetched but not consumed are delivered to other members. Must not be called from a
      * listener.
      */
     @Override

@@ -78,8 +78,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Delivers every message to every member. Offsets are kept in memory, so each run starts at
-     * {@link #startFrom}. Default: each message goes to one member.
+     * Enables broadcasting, which delivers every message to every member of the group. Offsets are
+     * kept only in memory, so after a restart the consumer begins at {@link #startFrom}. By
+     * default, each message goes to one member.
      */
     public ConsumerOptions broadcasting() {
         broadcasting = true;
@@ -87,9 +88,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Delivers every message to every member, and persists this member's offsets in a file. The
-     * file is written every {@link #commitMs} and on close. After a crash, messages that were
-     * consumed since the last write are redelivered.
+     * Enables broadcasting, which delivers every message to every member of the group, and persists
+     * this member's offsets in a file. The file is written every {@link #commitMs} and on close.
+     * After a crash, messages that were consumed since the last write are redelivered.
      *
      * @param offsets the offset file, which is created if it is missing; members must not share it
      */
@@ -130,8 +131,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Sets the size of the prefetch buffer, including overhead. The queues share it, and each can
-     * exceed its share by one response ({@link #pullBytes}). Default 64 MiB.
+     * Sets the size of the prefetch buffer in bytes, including per-message overhead; default 64
+     * MiB. The buffer is divided among the assigned queues. Each queue can exceed its share by one
+     * pull response ({@link #pullBytes}).
      */
     public ConsumerOptions bufferBytes(int bytes) {
         bufferBytes = ClientOptions.positive(bytes, "bufferBytes");

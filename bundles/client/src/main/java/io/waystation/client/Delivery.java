@@ -10,7 +10,10 @@ final class Delivery {
     final ReceivedMessage message;
     boolean done;
 
-    /** The number of failed listener calls. Only ordered consumers count them. */
+    /**
+     * The number of times that the listener has failed on this message. Only ordered consumers
+     * count failures.
+     */
     int failures;
 
     Delivery(QueueReader reader, ReceivedMessage message) {

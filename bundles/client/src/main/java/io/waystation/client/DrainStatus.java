@@ -1,6 +1,9 @@
 package io.waystation.client;
 
-/** The drain status that a broker group's master reports before the group is deleted. Immutable. */
+/**
+ * The progress of draining a broker group before it is deleted, as reported by the group's master.
+ * Immutable.
+ */
 public final class DrainStatus {
     private final boolean isDraining;
     private final boolean hasJmsData;
@@ -10,7 +13,7 @@ public final class DrainStatus {
         this.hasJmsData = hasJmsData;
     }
 
-    /** Returns whether the group refuses new messages and has committed all earlier ones. */
+    /** Returns whether the broker group rejects new messages and has committed all earlier ones. */
     public boolean isDraining() {
         return isDraining;
     }

@@ -53,7 +53,7 @@ final class GroupQueues {
      */
     private final @Nullable LocalOffsets localOffsets;
 
-    // Guarded by this.
+    // This field and the three due times below are guarded by this object's monitor.
     private boolean stopped;
     private long rebalanceAtNs = System.nanoTime();
     private long commitAtNs = System.nanoTime();
@@ -119,7 +119,8 @@ final class GroupQueues {
             try {
                 work();
             } catch (RuntimeException e) {
-                // The thread must survive the failure; the unfinished work is retried.
+                // Catch the failure so that the coordinator thread keeps running. The unfinished
+                // work is retried later.
                 LOG.warn(
                         "failed to rebalance or commit for group {}: {}",
                         options.group(),
@@ -170,7 +171,10 @@ final class GroupQueues {
         COMMIT
     }
 
-    /** Returns whether the task is due, and if so schedules its next run. */
+    /**
+     * Returns whether the given periodic task (rebalance, lock renewal or offset commit) is due. If
+     * it is, also schedules the next run.
+     */
     private synchronized boolean isDue(Work work) {
         long nowNs = System.nanoTime();
         switch (work) {
@@ -257,8 +261,8 @@ final class GroupQueues {
     }
 
     /**
-     * Returns the queues assigned to this member, or null if the member list is unavailable and the
-     * assignment must stay unchanged.
+     * Computes the queues of a topic that are assigned to this member. Returns null if the group's
+     * member list is unavailable; the current assignment must then be kept.
      */
     private @Nullable List<MessageQueue> allocate(TopicRoute route) {
         String clientId = core.options().clientId();
@@ -426,8 +430,8 @@ final class GroupQueues {
     }
 
     /**
-     * Applies an operator's offset reset: the affected readers restart at the new offsets. Called
-     * on an I/O thread.
+     * Applies an operator's reset of the group's offsets. Consumption of the affected queues
+     * restarts at the new offsets. Called on an I/O thread.
      */
     void reset(Map<MessageQueue, Long> offsets) {
         offsets.forEach(

@@ -112,7 +112,7 @@ public final class GroupTopics {
         return total;
     }
 
-    /** Returns the group's drain status. Waystation only. */
+    /** Returns the progress of draining this broker group before its deletion. Waystation only. */
     public DrainStatus drainStatus() {
         return admin.invoke(
                 master,
@@ -134,9 +134,10 @@ public final class GroupTopics {
     }
 
     /**
-     * Returns the number of scheduled and half messages for a topic. Waystation only.
+     * Returns the number of scheduled messages and half messages that this broker group holds for a
+     * topic. Waystation only.
      *
-     * @return -1 if the group has too many to count
+     * @return the number of messages, or -1 if the broker group has too many to count
      */
     public long waiting(String topic) {
         return admin.invoke(

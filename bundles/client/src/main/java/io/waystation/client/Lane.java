@@ -107,9 +107,9 @@ final class Lane {
     }
 
     /**
-     * Returns whether to delay the next batch so that it can grow. It is delayed while more
-     * messages are in flight than queued: the callers that sent those messages are likely to send
-     * again once they get responses, and their new messages can join the batch. The delay is
+     * Returns whether to delay the next batch so that more messages can join it. The batch is
+     * delayed while more messages are in flight than queued. The reason is that the senders of the
+     * in-flight messages are likely to send again as soon as they get their responses. The delay is
      * limited to {@link #BATCH_FILL_WAIT_NS}.
      */
     private boolean shouldAwaitMoreMessages(PendingSend first) {
@@ -139,8 +139,8 @@ final class Lane {
     }
 
     /**
-     * Schedules another attempt to dispatch batches after the given delay. Returns false if the
-     * delay has already elapsed.
+     * Schedules another attempt to dispatch batches after the given delay. If the delay is not
+     * positive, schedules nothing and returns false.
      */
     private boolean scheduleWakeUp(long delayNs) {
         if (delayNs <= 0) {
@@ -161,8 +161,8 @@ final class Lane {
     }
 
     /**
-     * Removes a batch that has succeeded or failed from the batches in flight, and dispatches the
-     * next one.
+     * Stops counting a batch as in flight after it has succeeded or failed, and dispatches the next
+     * batch.
      */
     void finished(SendBatch batch) {
         synchronized (this) {
@@ -186,7 +186,10 @@ final class Lane {
         dispatchReady();
     }
 
-    /** Turns flushing on or off. While it is on, the linger time is ignored. */
+    /**
+     * Turns flush mode on or off. In flush mode, queued messages are sent without waiting for the
+     * linger time.
+     */
     void flush(boolean on) {
         synchronized (this) {
             flushing = on;
@@ -195,7 +198,8 @@ final class Lane {
     }
 
     /**
-     * Returns the messages whose deadline has passed, and removes the queued ones from the lane.
+     * Returns the messages whose send deadline has passed. Those that are still queued, rather than
+     * in flight, are also removed from the queue.
      */
     synchronized Expired expire(long nowNs) {
         Expired expired = new Expired();

@@ -69,7 +69,10 @@ final class LocalOffsets {
         changed = true;
     }
 
-    /** Replaces the file if an offset has changed. A failed write is retried on the next call. */
+    /**
+     * Rewrites the offset file if an offset has changed. A failed write is retried on the next
+     * call.
+     */
     void write() {
         if (file == null || !changed) {
             return;

@@ -20,7 +20,10 @@ final class MasterCalls {
         this.core = core;
     }
 
-    /** Sends a request once. Any failure other than a refusal also triggers a route refresh. */
+    /**
+     * Sends a request to the queue's master without retrying. Any failure other than {@link
+     * Failure#REFUSED} also triggers a refresh of the topic's route.
+     */
     <T> CompletableFuture<T> invokeOnce(
             MessageQueue queue,
             Supplier<RemotingCommand> request,
@@ -55,8 +58,9 @@ final class MasterCalls {
     }
 
     /**
-     * Sends a request that must succeed, and retries it while the master is unavailable or
-     * overloaded, up to the call timeout. A request that may have been applied is not retried.
+     * Sends a request to the queue's master, and fails unless the response reports success. The
+     * request is retried while the master is unavailable or overloaded, up to the call timeout. A
+     * request that may have been applied is not retried.
      */
     <T> CompletableFuture<T> invokeWithRetry(
             MessageQueue queue,

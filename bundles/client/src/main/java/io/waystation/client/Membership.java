@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks this client's producer and consumer groups, and reports them to brokers in heartbeats: as
- * the first request on each new connection, periodically, and on changes. Thread-safe; no method
- * blocks.
+ * Tracks this client's producer and consumer groups, and reports them to brokers in heartbeats. A
+ * heartbeat is sent as the first request on each new connection, periodically, and whenever the
+ * groups change. Thread-safe; no method blocks.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Membership {
@@ -88,9 +88,9 @@ final class Membership {
     }
 
     /**
-     * Registers the handler of a producer group's transaction checks. Heartbeats then go to all
-     * masters, because a broker with an unresolved transaction may not be one that this client
-     * sends to.
+     * Registers the handler of a producer group's transaction checks. From then on, heartbeats go
+     * to all masters. A broker may hold an unresolved transaction of the group even if this client
+     * never sends messages to it.
      *
      * @throws IllegalStateException if the group already has a handler in this client
      */
@@ -125,7 +125,10 @@ final class Membership {
         unregister("producerGroup", group);
     }
 
-    /** Leaves a consumer group, so that others take its queues over at once. */
+    /**
+     * Leaves a consumer group, so that the other members take over this client's queues
+     * immediately.
+     */
     void leave(String group) {
         members.remove(group);
         unregister("consumerGroup", group);

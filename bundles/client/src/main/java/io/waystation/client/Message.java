@@ -95,10 +95,10 @@ public final class Message {
     }
 
     /**
-     * Returns a copy with a RocketMQ delay level: 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30
-     * min, 1 h, 2 h.
+     * Returns a copy whose delivery is delayed by a RocketMQ delay level. The levels are 1 s, 5 s,
+     * 10 s, 30 s, each minute from 1 to 10 min, 20 min, 30 min, 1 h and 2 h.
      *
-     * @param level 1 to 18
+     * @param level the delay level, from 1 to 18
      */
     public Message withDelayLevel(int level) {
         if (level < 1 || level > DELAY_LEVEL_MAX) {

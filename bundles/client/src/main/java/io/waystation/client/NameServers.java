@@ -76,8 +76,8 @@ final class NameServers {
     }
 
     /**
-     * Sends a request that must succeed, failing over to the other name servers. The request must
-     * be idempotent.
+     * Sends a request to a name server, and fails unless the response reports success. If a name
+     * server fails, the request is sent to the next one, so it must be idempotent.
      */
     <T> CompletableFuture<T> invoke(
             Supplier<RemotingCommand> request, Function<RemotingCommand, T> read) {
@@ -124,8 +124,8 @@ final class NameServers {
     }
 
     /**
-     * Moves the first server behind the other reachable ones, so that the next request goes to a
-     * different server.
+     * Moves the first name server in the list behind the other reachable ones, so that the next
+     * request goes to a different name server.
      */
     synchronized void rotate() {
         List<String> order = new ArrayList<>(addresses);

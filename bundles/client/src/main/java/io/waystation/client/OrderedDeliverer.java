@@ -19,7 +19,10 @@ final class OrderedDeliverer implements Deliverer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
-    /** The number of messages after which a queue yields its thread to other queues. */
+    /**
+     * The maximum number of messages that one queue delivers in a row before it frees the consumer
+     * thread for other queues.
+     */
     private static final int MESSAGES_PER_TURN = 32;
 
     private final ClientCore core;
@@ -83,8 +86,9 @@ final class OrderedDeliverer implements Deliverer {
         /** Starts delivering the pending messages, unless delivery is already running. */
         void run() {
             synchronized (this) {
-                // Do not submit a task if there is nothing to deliver. This includes a queue that
-                // is being released, when the executor may already have shut down.
+                // Do not submit a task if there is nothing to deliver. In particular, no task is
+                // submitted for a queue that is being released, because the executor may already
+                // have shut down.
                 if (running || suspended || first() == null) {
                     return;
                 }
@@ -123,7 +127,7 @@ final class OrderedDeliverer implements Deliverer {
         }
 
         private synchronized @Nullable Delivery first() {
-            // A broadcasting member shares its queues with all others, so it takes no locks.
+            // In broadcasting mode every member consumes every queue, so no queue lock is needed.
             boolean mayConsume = options.isBroadcasting() || reader.isLocked();
             return reader.isLeaving() || !mayConsume ? null : pending.peek();
         }

@@ -23,7 +23,10 @@ final class PendingSend {
     final long deadlineNs;
     final CompletableFuture<SendReceipt> future = new CompletableFuture<>();
 
-    /** True if a caller blocks on the future, which is then completed without a callback thread. */
+    /**
+     * True if the caller blocks until the send completes. The send's future is then completed
+     * directly instead of on a callback thread.
+     */
     final boolean synchronous;
 
     /** True if the message must be sent in its own request. */
@@ -67,7 +70,8 @@ final class PendingSend {
 
     synchronized void attemptFailed(WaystationException failure) {
         if (!failure.mayHaveHappened()) {
-            // This attempt stored nothing, but an earlier attempt may have.
+            // This attempt did not store the message. The outcome stays unknown only if an earlier
+            // attempt may have stored it.
             uncertain = resent;
         }
         lastFailure = failure;
@@ -84,8 +88,8 @@ final class PendingSend {
     }
 
     /**
-     * Fails the future with an exception that describes the last failure and whether the message
-     * may be stored.
+     * Fails this send's future. The exception describes the last failure and says whether the
+     * message may have been stored anyway.
      */
     void fail() {
         future.completeExceptionally(failure());
@@ -102,7 +106,8 @@ final class PendingSend {
                     "outcome unknown after " + attempts + " attempt(s): " + reason,
                     last);
         }
-        // A message that was never sent spent its whole timeout queued behind other messages.
+        // If no attempt has failed, the message timed out while it was queued behind other
+        // messages. Report that as overload.
         Failure failure = last == null ? Failure.OVERLOADED : last.failure();
         return new WaystationException(
                 failure, code, "not stored after " + attempts + " attempt(s): " + reason, last);

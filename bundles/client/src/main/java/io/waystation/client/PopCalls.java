@@ -27,8 +27,8 @@ final class PopCalls {
     private static final int FROM_LATEST = 1;
 
     /**
-     * The maximum number of receipts per batch acknowledgement. Waystation brokers accept up to
-     * 4,096.
+     * The maximum number of messages that one batch request acknowledges. Waystation brokers accept
+     * up to 4,096.
      */
     private static final int RECEIPTS_MAX = 1_000;
 
@@ -116,8 +116,8 @@ final class PopCalls {
 
     /**
      * Returns the receipt that is needed to acknowledge a popped message. A redelivered message
-     * carries it in a property, unless its properties had no room for it. Otherwise the receipt is
-     * built from the response header.
+     * normally carries its receipt in a property. For other messages, and if the property did not
+     * fit within the size limit, the receipt is built from the response header.
      */
     private static PopCheck receipt(
             PopResponseHeader header, ReceivedMessage message, String retryMark) {

@@ -89,17 +89,18 @@ public final class PopConsumer implements AutoCloseable {
 
         @Override
         public void offsetsReset(ResetOffsetBody offsets) {
-            // The broker tracks the group's position, so there is no local offset to reset.
+            // The broker tracks a POP group's offsets, so this client has none to reset.
         }
     }
 
     /**
-     * Polls the brokers in turn until one has messages or the timeout expires. Skips unreachable
-     * brokers.
+     * Receives messages by polling the brokers one after another, until one has messages or the
+     * timeout expires. Skips unreachable brokers.
      *
-     * @param messagesMax at least 1; Waystation returns at most 256, RocketMQ 32
+     * @param messagesMax the maximum number of messages to return, at least 1. A Waystation broker
+     *     returns at most 256, and a RocketMQ broker at most 32
      * @param waitMs how long to wait for a message or an available broker; 0 polls each broker once
-     * @return empty if there was no message
+     * @return the received messages; empty if there were none
      * @throws WaystationException if no broker was reachable
      */
     public List<PoppedMessage> pop(int messagesMax, long waitMs) {
@@ -212,18 +213,18 @@ public final class PopConsumer implements AutoCloseable {
     /**
      * Acknowledges a message.
      *
-     * @throws WaystationException NOT_FOUND if its invisibility has expired, so that it is
-     *     redelivered
+     * @throws WaystationException ({@code NOT_FOUND}) if the message's invisibility timeout has
+     *     expired; the message is then redelivered
      */
     public void acknowledge(PoppedMessage message) {
         await(calls.acknowledge(message));
     }
 
     /**
-     * Acknowledges messages with one request per broker. Those whose invisibility has expired are
-     * skipped and redelivered.
+     * Acknowledges messages with one request per broker. A message whose invisibility timeout has
+     * expired is not acknowledged, and is redelivered.
      *
-     * @throws WaystationException if a request failed; others may have succeeded
+     * @throws WaystationException if a request failed; the other requests may have succeeded
      */
     public void acknowledge(Collection<PoppedMessage> messages) {
         for (CompletableFuture<Void> request : calls.acknowledge(messages)) {
@@ -249,12 +250,12 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
-     * Requests redelivery to any member. This counts as an attempt; after too many the message is
-     * dead-lettered.
+     * Requests that a message be redelivered to any member of the group. This counts as a delivery
+     * attempt, and a message with too many attempts is dead-lettered.
      *
-     * @param delayMs the minimum delay
-     * @throws WaystationException NOT_FOUND if its invisibility has expired, so that it is
-     *     redelivered anyway
+     * @param delayMs the minimum delay before the redelivery
+     * @throws WaystationException ({@code NOT_FOUND}) if the message's invisibility timeout has
+     *     expired; the message is then redelivered anyway
      */
     public void retry(PoppedMessage message, long delayMs) {
         changeInvisible(message, delayMs);
@@ -271,7 +272,8 @@ public final class PopConsumer implements AutoCloseable {
     }
 
     /**
-     * Closes the consumer. Unacknowledged messages are redelivered when their invisibility expires.
+     * Closes the consumer. Unacknowledged messages are redelivered when their invisibility timeout
+     * expires.
      */
     @Override
     public void close() {

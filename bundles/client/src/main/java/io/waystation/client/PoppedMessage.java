@@ -2,7 +2,10 @@ package io.waystation.client;
 
 import io.waystation.wire.message.PopCheck;
 
-/** A message that is hidden from other consumers for a limited time. Immutable. */
+/**
+ * A message that a {@link PopConsumer} has received. It is hidden from other consumers for a
+ * limited time. Immutable.
+ */
 public final class PoppedMessage {
 
     private final ReceivedMessage message;

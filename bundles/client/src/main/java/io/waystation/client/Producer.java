@@ -56,15 +56,15 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends a message and waits for the response, up to the timeout.
+     * Sends a message and waits for the broker's response, up to the send timeout.
      *
-     * @throws WaystationException if the message is not known to be stored
+     * @throws WaystationException if the send failed or its outcome is unknown
      */
     public SendReceipt send(Message message) {
         PendingSend send = enqueue(message, true);
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(send.deadlineNs - System.nanoTime());
-        // A periodic task, failExpired(), fails the future at its deadline. Wait somewhat longer
-        // than that in case the process stalls.
+        // The periodic task failExpired() fails the future at the send's deadline. Wait somewhat
+        // longer than the deadline, in case that task runs late because the process stalled.
         return Failures.await(send.future, Math.max(1, remainingMs) + options.attemptTimeoutMs());
     }
 
@@ -169,8 +169,8 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Returns the buffer permits that a message needs. A message larger than the buffer needs all
-     * of them.
+     * Returns the number of semaphore permits, one per byte, that a message takes from the send
+     * buffer. A message that is larger than the buffer takes all permits.
      */
     private int permitsFor(PendingSend send) {
         return Math.min(send.heldBytes(), options.bufferBytes());
@@ -207,8 +207,10 @@ public final class Producer implements AutoCloseable {
     /**
      * Cancels a scheduled message.
      *
-     * @param recallHandle from {@link SendReceipt#recallHandle}, of any producer
-     * @throws WaystationException {@link Failure#REFUSED} if it was already delivered or recalled
+     * @param recallHandle the message's {@link SendReceipt#recallHandle}; another producer may have
+     *     sent the message
+     * @throws WaystationException {@link Failure#REFUSED} if the message was already delivered or
+     *     recalled
      * @throws IllegalArgumentException if the handle is malformed
      */
     public void recall(String recallHandle) {
@@ -233,10 +235,11 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends buffered messages and waits for all earlier sends and their callbacks. Must not be
-     * called from a callback.
+     * Sends the buffered messages, and waits until all earlier sends and their callbacks have
+     * completed. Must not be called from a callback.
      *
-     * @return false if that exceeded the send timeout
+     * @return false if the wait timed out or was interrupted. The timeout is the send timeout plus
+     *     the timeout of one attempt
      */
     public boolean flush() {
         lanes.values().forEach(lane -> lane.flush(true));

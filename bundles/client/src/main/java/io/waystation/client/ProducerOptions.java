@@ -89,7 +89,10 @@ public final class ProducerOptions {
         return this;
     }
 
-    /** Sets the limit on queued and in-flight bytes, including overhead; default 64 MiB. */
+    /**
+     * Sets the size of the send buffer, which limits the bytes of queued and in-flight messages,
+     * including per-message overhead; default 64 MiB.
+     */
     public ProducerOptions bufferBytes(int bytes) {
         bufferBytes = ClientOptions.positive(bytes, "bufferBytes");
         return this;

@@ -31,10 +31,11 @@ public final class Puller {
     }
 
     /**
-     * Reads messages starting at an offset.
+     * Reads messages from a queue, starting at an offset.
      *
-     * @param tags {@code *}, or tags joined by {@code ||}
-     * @param messagesMax at least 1; brokers impose their own limit
+     * @param tags the tag filter: {@code *}, or tags joined by {@code ||}
+     * @param messagesMax the maximum number of messages to return, at least 1; brokers impose their
+     *     own limit
      * @param waitMs the long-poll timeout; 0 returns immediately
      */
     public PullResult pull(
@@ -49,7 +50,7 @@ public final class Puller {
                 waitMs + core.options().awaitMs());
     }
 
-    /** Returns the group's committed offset, if any. */
+    /** Returns the consumer group's committed offset in a queue, if it has one. */
     public OptionalLong committed(MessageQueue queue) {
         return await(calls.committed(group, queue));
     }

@@ -19,8 +19,8 @@ final class QueueAllocation {
      * Returns the consecutive queues assigned to one member. If the queues do not divide evenly,
      * the first members get one more each.
      *
-     * @param queues all queues of a topic, in {@link TopicRoute#ORDER}
-     * @param members the ids of all members, in any order
+     * @param queues all queues of a topic, sorted by {@link TopicRoute#ORDER}
+     * @param members the client ids of all members of the consumer group, in any order
      */
     static List<MessageQueue> average(
             List<MessageQueue> queues, List<String> members, String member) {

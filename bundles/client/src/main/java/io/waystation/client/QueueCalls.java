@@ -25,9 +25,10 @@ final class QueueCalls {
     private final boolean isConsumer;
 
     /**
-     * Creates the request sender.
+     * Creates a sender of pull and offset requests.
      *
-     * @param isConsumer whether the caller is a group member whose offsets the broker stores
+     * @param isConsumer true if the requests are sent for a consumer group member whose offsets the
+     *     broker stores
      */
     QueueCalls(ClientCore core, boolean isConsumer) {
         this.core = core;

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * Acquires and renews the broker-side queue locks of an ordered consumer. A broker keeps a lock for
- * 60 s after the last renewal; the consumer relies on it for only 30 s.
+ * 60 s after the last renewal. As a safety margin, the consumer treats the lock as valid for only
+ * 30 s.
  */
 final class QueueLocks {
 
@@ -93,7 +94,10 @@ final class QueueLocks {
                 });
     }
 
-    /** Releases a lock with a one-way request. If the request is lost, the lock expires. */
+    /**
+     * Releases a queue's lock with a one-way request. If the request is lost, the lock eventually
+     * expires on the broker.
+     */
     void unlock(MessageQueue queue) {
         String address = master(queue);
         if (address != null) {

@@ -25,8 +25,8 @@ final class QueueReader {
     private static final long LONG_POLL_MS = 15_000;
 
     /**
-     * The minimum buffer limit per queue, which also applies until the queue's share of the buffer
-     * is set.
+     * The minimum prefetch buffer size per queue. It is also the initial size, until the queue's
+     * share of the consumer's buffer is set.
      */
     private static final long BUFFER_BYTES_MIN = 64 * 1024;
 
@@ -51,7 +51,7 @@ final class QueueReader {
     private volatile boolean locked;
     private volatile long lockedUntilNs;
 
-    // Guarded by this.
+    // This field and the fields below are guarded by this object's monitor.
     private final ArrayDeque<Delivery> pending = new ArrayDeque<>();
     private long nextOffset;
     private long committed = -1;
@@ -99,14 +99,14 @@ final class QueueReader {
     }
 
     /**
-     * Stops delivering, in preparation for {@link #drop}. Running listener calls continue and still
-     * advance the offset.
+     * Stops starting new deliveries, in preparation for {@link #drop}. Listener calls that are
+     * already running continue, and still advance the queue's consumed offset.
      */
     void startLeaving() {
         leaving = true;
     }
 
-    /** Returns whether delivery has stopped. */
+    /** Returns whether this reader has stopped delivering messages to the listener. */
     boolean isLeaving() {
         return leaving || isDropped();
     }
@@ -137,7 +137,8 @@ final class QueueReader {
             }
             hasRoom = bufferedBytes < bufferedBytesMax;
             if (!hasRoom) {
-                // Pulling resumes in done() once half of the buffer is free.
+                // This queue's prefetch buffer is full. done() resumes pulling once half of the
+                // buffer is free.
                 return;
             }
             offset = nextOffset;
@@ -198,8 +199,8 @@ final class QueueReader {
         warnOnce(failure);
         core.routes().refreshAfterFailure(queue.topic());
         if (failure.failure() == Failure.NOT_FOUND) {
-            // A restarted broker does not have the group's subscription until it receives a
-            // heartbeat.
+            // Send a heartbeat to register the group's subscription again, in case the broker has
+            // restarted and lost it.
             core.membership().heartbeat();
         }
         core.schedule(this::pull, retryMs(failure.failure()));
@@ -218,8 +219,9 @@ final class QueueReader {
     }
 
     /**
-     * Logs a failed pull. A refusal recurs every second, so each distinct refusal is logged once as
-     * a warning. Other failures are transient and are logged at debug level.
+     * Logs a failed pull. A pull that the broker refuses is retried every second, so each distinct
+     * refusal is logged as a warning only once. Other failures are transient and are logged at
+     * debug level.
      */
     private void warnOnce(WaystationException failure) {
         String message = Failures.message(failure);

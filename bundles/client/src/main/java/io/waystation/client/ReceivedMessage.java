@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** A stored message. Immutable; properties are decoded lazily. */
+/** A message that was read from a broker. Immutable; its properties are decoded lazily. */
 public final class ReceivedMessage {
 
     /** The approximate memory overhead per message, in addition to its encoded size. */
@@ -45,7 +45,7 @@ public final class ReceivedMessage {
     private final byte[] storedBody;
     private final ByteBuffer properties;
 
-    /** Copies the required fields from a message view. */
+    /** Creates a message by copying its fields from a {@link StoredMessage}. */
     ReceivedMessage(StoredMessage stored, MessageQueue queue) {
         this.queue = queue;
         offset = stored.queueOffset();
@@ -59,7 +59,10 @@ public final class ReceivedMessage {
         properties = ByteBuffer.wrap(bytes(stored.propertiesBytes()));
     }
 
-    /** Copies a message from a view. The broker group name of the copy's queue is empty. */
+    /**
+     * Creates a copy of a {@link StoredMessage}. The broker group name in the copy's queue is
+     * empty.
+     */
     public static ReceivedMessage of(StoredMessage stored) {
         return new ReceivedMessage(stored, new MessageQueue(stored.topic(), "", stored.queueId()));
     }
@@ -82,8 +85,8 @@ public final class ReceivedMessage {
     }
 
     /**
-     * Returns whether the tag matches the subscription. The client must check because brokers
-     * compare only tag hashes.
+     * Returns whether this message's tag matches the subscription. The client must check this
+     * because brokers compare only tag hashes.
      */
     boolean matches(SubscriptionData subscription) {
         return subscription.tags().isEmpty() || subscription.tags().contains(tag());

@@ -118,9 +118,9 @@ final class Routes {
     }
 
     /**
-     * Refreshes a route in which no broker was available. The request goes to a different name
-     * server, because the previous one may be partitioned from the others. If it fails, the cached
-     * route is kept.
+     * Refreshes a topic's route after a request has shown that the route may be stale. The refresh
+     * uses a different name server, because the previous one may be partitioned from the others. If
+     * the refresh fails, the cached route is kept.
      */
     void refreshAfterFailure(String topic) {
         nameServers.rotate();
@@ -137,8 +137,8 @@ final class Routes {
     }
 
     /**
-     * Refreshes the provisional route of a missing topic, so that it leads to the brokers that
-     * would now create the topic.
+     * Refreshes the provisional route of a topic that does not exist yet, so that it lists the
+     * brokers that can currently auto-create the topic.
      */
     private void refreshProvisional(String topic) {
         TopicRoute before = cache.get(topic);
@@ -157,8 +157,9 @@ final class Routes {
     }
 
     /**
-     * Refreshes a route after a change notification. If a route request is already in flight, it
-     * may return the old route, so a new request is sent after it completes.
+     * Refreshes a topic's route after a name server has reported a change. A route request that is
+     * already in flight may return the old route, so in that case a new request is sent after it
+     * completes.
      */
     CompletableFuture<TopicRoute> changed(String topic) {
         CompletableFuture<TopicRoute> pending = inFlight.get(topic);
@@ -184,8 +185,8 @@ final class Routes {
     }
 
     /**
-     * Reports the brokers that are no longer in any route, so that their pending requests fail
-     * instead of timing out.
+     * Calls {@code onBrokerRemoved} for each broker of the previous route that is no longer in any
+     * cached route. Pending requests to those brokers then fail immediately instead of timing out.
      */
     private void reportRemovedBrokers(@Nullable TopicRoute before) {
         if (before != null) {

@@ -7,8 +7,8 @@ import io.waystation.wire.Serialization;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Returns messages to their broker after the listener has failed on them, for redelivery or
- * dead-lettering. Thread-safe; no method blocks.
+ * Sends messages that the listener failed to process back to their broker, which redelivers or
+ * dead-letters them. Thread-safe; no method blocks.
  */
 final class SendBack {
 

@@ -9,7 +9,7 @@ public final class SendReceipt {
 
     /** The durability of a stored message. */
     public enum Safety {
-        /** Stored with the broker group's full guarantee. */
+        /** Stored with the full durability guarantee of the broker group. */
         STORED,
         /** Stored, but the disk flush timed out. */
         FLUSH_DISK_TIMEOUT,
@@ -72,7 +72,7 @@ public final class SendReceipt {
         return safety;
     }
 
-    /** Returns the number of attempts, at least 1. */
+    /** Returns the number of attempts that the send took, at least 1. */
     public int attempts() {
         return attempts;
     }

@@ -16,8 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Builds send requests. Each request is marked as master-only, so that a slave does not forward it:
- * a forwarded request could be stored after a later one. Stateless.
+ * Builds send requests. Each request is marked as master-only, so that a slave does not forward it
+ * to the master. Forwarding could break message order, because a forwarded request could be stored
+ * after a later one. Stateless.
  */
 final class SendRequests {
 

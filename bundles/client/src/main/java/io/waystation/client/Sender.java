@@ -25,7 +25,10 @@ final class Sender {
 
     private static final long BUSY_BACKOFF_MS_MAX = 640;
 
-    /** The number of attempts after which an unknown or unwritable topic is a final failure. */
+    /**
+     * The maximum number of attempts for a send that fails because its topic is unknown or not
+     * writable. Such a send is retried because the cached route may be stale.
+     */
     private static final int STALE_ROUTE_ATTEMPTS_MAX = 3;
 
     /**
@@ -50,8 +53,8 @@ final class Sender {
     /**
      * Creates a sender.
      *
-     * @param release called to free the buffer space of messages, once their futures are complete
-     *     and no request references them
+     * @param release frees the producer's buffer space for the given messages. It is called once
+     *     their sends have completed and no request references them
      */
     Sender(ClientCore core, ProducerOptions options, Consumer<List<PendingSend>> release) {
         this.core = core;
@@ -205,8 +208,9 @@ final class Sender {
             String id = ids.substring(Math.min(from, end), end);
             long offset = header.queueOffset() + i;
             receipts.add(sends.get(i).receipt(id, queue, offset, safety, header.recallHandle()));
-            // Without a further comma, reuse the same id: a server that stores the batch as one
-            // message returns a single id for all messages.
+            // Advance to the next id in the comma-separated list, or reuse this id if it is the
+            // last. A broker that stores the batch as one message returns a single id for all
+            // messages.
             from = comma < 0 ? from : comma + 1;
         }
         batch.lane.finished(batch);
@@ -228,8 +232,8 @@ final class Sender {
     }
 
     /**
-     * Completes the futures, on a callback thread unless all sends are synchronous, and then
-     * releases their buffer space.
+     * Completes the futures of the given sends, and then releases their buffer space. This runs on
+     * a callback thread unless all of the sends are synchronous.
      */
     private void settle(List<PendingSend> sends, Runnable completion) {
         boolean synchronous = true;
@@ -259,8 +263,8 @@ final class Sender {
         if (failure.failure() == Failure.REFUSED
                 && !mayBeStaleRoute(failure)
                 && batch.sends.size() > 1) {
-            // One invalid message may have caused the refusal, so each message is retried
-            // individually.
+            // A single invalid message may have caused the broker to refuse the whole batch, so
+            // retry each message individually.
             batch.lane.requeueUnbatched(batch);
         } else if (shouldRetry(batch, failure)) {
             retry(batch, queue, failure);

@@ -13,15 +13,15 @@ public final class Settings<T> {
     private final Map<String, Table<T>> byMaster;
     private final Map<String, T> all = new LinkedHashMap<>();
 
-    /** The versioned settings of one master. */
+    /** The topic or consumer group settings that one master reported, with their version. */
     static final class Table<T> {
         final long version;
         final Map<String, T> entries;
 
         /**
-         * Creates a table.
+         * Creates a table of one master's settings.
          *
-         * @param version negative if the master reports no version
+         * @param version the version of the settings; negative if the master reports none
          */
         Table(long version, Map<String, T> entries) {
             this.version = version;
@@ -34,7 +34,10 @@ public final class Settings<T> {
         byMaster.values().forEach(table -> table.entries.forEach(all::putIfAbsent));
     }
 
-    /** Returns an empty snapshot for the first request. */
+    /**
+     * Returns an empty snapshot, which a caller passes to {@link Admin} when it has no earlier
+     * snapshot to refresh.
+     */
     public static <T> Settings<T> unknown() {
         return new Settings<>(Collections.emptyMap());
     }
@@ -48,7 +51,10 @@ public final class Settings<T> {
         return byMaster.getOrDefault(master, new Table<>(-1, Collections.emptyMap()));
     }
 
-    /** Returns whether this snapshot consists of exactly the given tables. */
+    /**
+     * Returns whether this snapshot consists of exactly the given settings tables, which are keyed
+     * by master address.
+     */
     boolean consistsOf(Map<String, Table<T>> tables) {
         return byMaster.equals(tables);
     }

@@ -32,7 +32,7 @@ public final class StartFrom {
     /**
      * Starts at the first message stored at or after the given time.
      *
-     * @param epochMs not negative
+     * @param epochMs the time in epoch ms; must not be negative
      */
     public static StartFrom time(long epochMs) {
         if (epochMs < 0) {
@@ -45,7 +45,10 @@ public final class StartFrom {
         return wireName;
     }
 
-    /** Returns the start time in epoch ms, or a negative value if the start is not a timestamp. */
+    /**
+     * Returns the start time in epoch ms, or a negative value for {@link #earliest} and {@link
+     * #latest}.
+     */
     long timeMs() {
         return timeMs;
     }

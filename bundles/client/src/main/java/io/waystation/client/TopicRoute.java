@@ -63,7 +63,8 @@ final class TopicRoute {
 
     /**
      * Creates a provisional route for a topic that does not exist yet and will be auto-created by
-     * the first send. It is derived from the route of the auto-create template topic.
+     * the first send. The route is derived from that of the template topic, which lists the brokers
+     * that allow auto-creation.
      */
     static TopicRoute provisional(String topic, TopicRouteData template, int queuesMax) {
         return new TopicRoute(topic, template, true, queuesMax);
@@ -94,7 +95,7 @@ final class TopicRoute {
         return Collections.unmodifiableList(readable);
     }
 
-    /** Returns true if the topic does not exist yet. */
+    /** Returns true if this is a provisional route to a topic that does not exist yet. */
     boolean provisional() {
         return provisional;
     }

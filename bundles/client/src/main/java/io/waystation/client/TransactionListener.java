@@ -8,11 +8,12 @@ package io.waystation.client;
 public interface TransactionListener {
 
     /**
-     * Runs the local transaction for a stored half message, on the sending thread.
+     * Runs the local transaction after its half message has been stored. Called on the sending
+     * thread.
      *
-     * @param id the message id that {@link #check} will see
-     * @return the outcome. An exception counts as {@link TransactionOutcome#UNKNOWN}, since a
-     *     failed commit may have taken effect
+     * @param id the message id; the message that is passed to {@link #check} has the same id
+     * @return the outcome of the local transaction. An exception counts as {@link
+     *     TransactionOutcome#UNKNOWN}, because a commit that threw may still have taken effect
      */
     TransactionOutcome execute(Message message, String id) throws Exception;
 

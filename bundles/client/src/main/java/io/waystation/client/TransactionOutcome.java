@@ -8,7 +8,7 @@ public enum TransactionOutcome {
     COMMIT(SysFlag.TRANSACTION_COMMIT),
     /** Discard the message. */
     ROLLBACK(SysFlag.TRANSACTION_ROLLBACK),
-    /** Not known yet; the broker checks again periodically. */
+    /** The outcome is not known yet, so the broker checks the transaction again periodically. */
     UNKNOWN(SysFlag.TRANSACTION_NONE);
 
     private final int wireCode;

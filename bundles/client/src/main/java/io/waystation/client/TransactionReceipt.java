@@ -13,12 +13,18 @@ public final class TransactionReceipt {
         this.confirmed = confirmed;
     }
 
-    /** Returns the half message's receipt. A committed message gets a different offset. */
+    /**
+     * Returns the receipt of the half message. Once committed, the message gets an offset that
+     * differs from the one in this receipt.
+     */
     public SendReceipt message() {
         return message;
     }
 
-    /** Returns the local transaction's outcome; {@link TransactionOutcome#UNKNOWN} if it threw. */
+    /**
+     * Returns the local transaction's outcome, which is {@link TransactionOutcome#UNKNOWN} if the
+     * listener threw an exception.
+     */
     public TransactionOutcome outcome() {
         return outcome;
     }

@@ -38,12 +38,13 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /**
-     * Stores a half message, runs the local transaction on this thread, reports its outcome and
-     * waits for the response.
+     * Sends a transactional message. Stores it as a half message, runs the local transaction on
+     * this thread, reports the outcome to the broker and waits for the response.
      *
-     * @param message must not be delayed
-     * @throws WaystationException if the half message is not known to be stored. The local
-     *     transaction has not run; if the message was stored, a transaction check follows
+     * @param message the message to send, which must not have a delivery delay
+     * @throws WaystationException if storing the half message failed or had an unknown outcome. The
+     *     local transaction has not run in that case. If the message was stored after all, the
+     *     broker later sends a transaction check
      */
     public TransactionReceipt send(Message message) {
         SendReceipt half = producer.send(message.asHalf(group));
@@ -87,8 +88,8 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /**
-     * Stops sending and responding to checks. The broker resolves open transactions with another
-     * producer of the group.
+     * Closes the producer, which stops sending messages and answering transaction checks. The
+     * broker resolves open transactions with another producer of the group.
      */
     @Override
     public void close() {

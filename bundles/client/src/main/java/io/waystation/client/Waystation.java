@@ -55,9 +55,9 @@ public final class Waystation implements AutoCloseable {
     }
 
     /**
-     * Creates a reader for explicit offsets.
+     * Creates a {@link Puller}, which reads queues at offsets that the application chooses.
      *
-     * @param group the consumer group whose offsets it queries and commits
+     * @param group the consumer group whose offsets the puller queries and commits
      */
     public Puller puller(String group) {
         return new Puller(core, ProducerOptions.checkedGroup(group));

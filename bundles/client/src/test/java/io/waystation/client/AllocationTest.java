@@ -36,8 +36,8 @@ class AllocationTest {
                     assertEquals(expectedSize, share.size());
                     all.addAll(share);
                 }
-                // The shares are consecutive in member order, as with RocketMQ's average
-                // allocation.
+                // Each member gets a consecutive range of queues, in member order, as with
+                // RocketMQ's average allocation.
                 assertEquals(queues, all);
             }
         }

@@ -242,7 +242,10 @@ class ConsumerTest {
         }
     }
 
-    /** Spins long enough for further pulls to complete during the listener call. */
+    /**
+     * Simulates a busy listener by spinning for 0.5 ms, which is long enough for further pulls to
+     * complete meanwhile.
+     */
     private static void workForAWhile() {
         long endNs = System.nanoTime() + 500_000;
         while (System.nanoTime() - endNs < 0) {
@@ -316,7 +319,8 @@ class ConsumerTest {
             FakeCluster.await("busy", () -> calls.get() == 4);
             // The minimum buffer is 64 KiB per queue, and each message occupies at least 256 bytes.
             int pulledMax = 64 * 1024 / 256 + 10;
-            // The blocked listeners do not stop pulls from the empty queues.
+            // While the listeners are blocked, the consumer keeps pulling from the queues that are
+            // empty.
             FakeCluster.await("pulls", () -> cluster.broker().emptyPulls.get() > 12);
             assertTrue(cluster.broker().pulledMessages.get() <= pulledMax);
             go.countDown();

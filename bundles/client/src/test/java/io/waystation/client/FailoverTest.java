@@ -22,8 +22,8 @@ class FailoverTest {
     private static final Message MESSAGE = Message.of(FakeCluster.TOPIC, "body");
 
     /**
-     * A timeout far above the expected failover time and far below the client timeouts in these
-     * tests.
+     * How long a test waits for a failover. It is far above the expected failover time and far
+     * below the client timeouts, so a test fails if the client recovers only by timing out.
      */
     private static final long PROMPT_NS = TimeUnit.SECONDS.toNanos(170);
 

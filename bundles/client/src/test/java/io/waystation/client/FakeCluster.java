@@ -48,8 +48,8 @@ final class FakeCluster implements AutoCloseable {
     private volatile boolean isWithoutMasters;
 
     /**
-     * Enables the route of the auto-create template topic. An auto-created topic never gets a route
-     * of its own.
+     * If true, the name server serves a route for the auto-create template topic. It never serves a
+     * route for the topics that are auto-created from it.
      */
     volatile boolean autoCreatesTopics;
 

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The POP state of a {@link FakeBroker} for one consumer group. Invisibility periods end only when
- * a test calls {@link #expire}.
+ * The state that a {@link FakeBroker} keeps for one POP consumer group. Popped messages stay
+ * invisible until a test calls {@link #expire}.
  */
 final class FakePops {
 

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Half messages of a {@link FakeBroker}. */
+/** The transaction support of a {@link FakeBroker}, which stores its half messages. */
 final class FakeTransactions {
 
     /**

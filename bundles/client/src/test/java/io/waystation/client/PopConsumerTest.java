@@ -73,7 +73,8 @@ class PopConsumerTest {
             consumer.acknowledge(all);
             cluster.brokers.forEach(broker -> assertEquals(0, broker.pops.unacknowledgedCount()));
             assertEquals(before + 1, cluster.brokers.get(1).pops.requests.get());
-            // A second acknowledgement skips the stale receipts instead of failing.
+            // Acknowledging the same messages again does not fail: their receipts are no longer
+            // valid and are skipped.
             consumer.acknowledge(all);
         }
     }

@@ -149,7 +149,8 @@ class ProducerTest {
             for (int i = 0; i < 10; i++) {
                 assertEquals("broker-b", producer.send(MESSAGE).queue().brokerName());
             }
-            // A failed broker is avoided for 2 s.
+            // The producer avoids a failed broker for 2 s, so it tries that broker again at most
+            // once every 2 s.
             long retriesMax = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) / 2;
             // On a stalled machine, requests to the healthy broker can time out too, and the
             // producer then avoids that broker as well. Allow extra requests to the hung broker for

@@ -168,7 +168,8 @@ class TransactionalProducerTest {
                             new RecordingListener(TransactionOutcome.UNKNOWN))
                     .send(MESSAGE);
             first.close();
-            // Wait for the disconnect, so that no request from the first client is still unread.
+            // Wait until the first client has disconnected, so that the broker has read all of its
+            // requests.
             FakeCluster.await("gone", () -> cluster.broker().server.connectionCount() == 0);
             cluster.broker().connected.clear();
             RecordingListener listener = new RecordingListener(TransactionOutcome.UNKNOWN);

@@ -1,11 +1,13 @@
 package io.waystation.spi;
 
 /**
- * The election term of a master, which is used as a fencing token. It packs three counters
- * (promotion, generation, number; see {@link #of}) into one 64-bit value. Terms are compared by
- * these counters in that order, and never decrease. RocketMQ's protocol calls the term the "epoch".
+ * The election term of a master, which is used as a fencing token. It packs three counters into one
+ * 64-bit value: the promotion, the generation and the election number (see {@link #of}). Terms are
+ * compared by these counters in that order, and never decrease. RocketMQ's protocol calls the term
+ * the "epoch".
  *
- * @param value promotion in bits 48-62, generation in bits 32-47, number in bits 0-31
+ * @param value the promotion in bits 48-62, the generation in bits 32-47 and the election number in
+ *     bits 0-31
  */
 public record Term(long value) implements Comparable<Term> {
     /** The term before the first election. */
@@ -21,10 +23,11 @@ public record Term(long value) implements Comparable<Term> {
     }
 
     /**
-     * Creates a term from its parts.
+     * Creates a term from its three counters.
      *
      * @param promotion 0 to 32767; increases when the group is restored from a backup
-     * @param generation 0 to 65535; increases at a change of strategy and at an unclean election
+     * @param generation 0 to 65535; increases at a change of replication strategy and at an unclean
+     *     election
      * @param number 0 to 2^32-1; increases with each election
      */
     public static Term of(int promotion, int generation, long number) {
@@ -58,12 +61,12 @@ public record Term(long value) implements Comparable<Term> {
     }
 
     /**
-     * Returns a term far ahead of this one. Use it for an election in which a missing replica may
-     * have seen later terms, so that no term is used twice. Those unknown terms may themselves
-     * result from a skip, so the new number is also at least the number of seconds since the start
-     * of 2025.
+     * Returns a term whose election number is far ahead of this one's. Use it for an election in
+     * which a missing replica may have seen later terms, so that no term is used twice. Those later
+     * terms may themselves have come from this method. The new election number is therefore also at
+     * least the number of seconds since the start of 2025.
      *
-     * @param wallMs the time in milliseconds since 1970
+     * @param wallMs the current time in milliseconds since 1970
      */
     public Term skip(long wallMs) {
         long seconds = Math.min(wallMs / 1_000 - START_OF_2025_S, Integer.MAX_VALUE);
@@ -78,7 +81,10 @@ public record Term(long value) implements Comparable<Term> {
         return hasSameGeneration(earlier) && number() - earlier.number() >= SKIPPED_NUMBERS / 2;
     }
 
-    /** Returns whether both terms have the same promotion and generation. */
+    /**
+     * Returns whether this term and the other have the same promotion and generation counters, so
+     * that they can differ only in the election number.
+     */
     public boolean hasSameGeneration(Term other) {
         return promotion() == other.promotion() && generation() == other.generation();
     }

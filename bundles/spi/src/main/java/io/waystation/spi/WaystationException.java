@@ -12,7 +12,7 @@ public class WaystationException extends RuntimeException {
     public enum Category {
         /** The component must be stopped, because its state may be inconsistent. */
         FATAL,
-        /** This request cannot succeed as it is; others can. */
+        /** This request cannot succeed unless it is changed. Other requests are not affected. */
         ERROR,
         /** Nothing was changed; the same request may succeed later. */
         RETRY

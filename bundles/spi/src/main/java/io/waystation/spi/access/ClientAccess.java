@@ -7,21 +7,28 @@ import java.util.Optional;
 /** The node service that supplies access control rules to brokers. */
 @ProviderType
 public interface ClientAccess {
-    /** The file, relative to the node's home, that exists while access control is on. */
+    /**
+     * The path of a marker file that exists while access control is enabled, relative to the node's
+     * home directory.
+     */
     String MARKER = "etc/access-control.enabled";
 
-    /** Returns the current rules. Called for each request; thread-safe and non-blocking. */
+    /**
+     * Returns the current access control rules. Called for each request; thread-safe and
+     * non-blocking.
+     */
     AccessRules rules();
 
     /**
-     * Returns an explanation and the remedy if the node refuses all clients because it has lost its
-     * list of client users; otherwise empty. Thread-safe and non-blocking.
+     * Reports whether the node refuses all clients because it has lost its list of client users.
+     * Returns an explanation and the remedy if so, and empty otherwise. Thread-safe and
+     * non-blocking.
      */
     default Optional<String> lockout() {
         return Optional.empty();
     }
 
-    /** Adds a change to the audit log. Thread-safe; never blocks. */
+    /** Records a client's administrative request in the audit log. Thread-safe; never blocks. */
     default void audit(ClientChange change) {
         // The default implementation has no audit log.
     }

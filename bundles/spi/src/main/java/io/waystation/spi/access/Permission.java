@@ -16,7 +16,7 @@ public enum Permission {
     }
 
     /**
-     * Parses RocketMQ's notation.
+     * Parses a permission that is written in RocketMQ's ACL notation.
      *
      * @throws IllegalArgumentException if the text is not a permission
      */

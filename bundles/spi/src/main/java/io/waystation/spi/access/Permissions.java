@@ -22,10 +22,11 @@ public final class Permissions {
     private record PrefixRule(String text, Permission permission) {}
 
     /**
-     * Creates permissions from rules.
+     * Creates a permission table. A rule for the exact name takes precedence, and otherwise the
+     * rule with the longest matching prefix applies. If no rule matches, access is denied.
      *
-     * @param permissions by name or {@code prefix*}. An exact name wins, then the longest prefix;
-     *     without a match, access is denied
+     * @param permissions the rules, keyed by a topic or group name or by a pattern of the form
+     *     {@code prefix*}
      */
     public Permissions(Map<String, Permission> permissions) {
         permissions.forEach(

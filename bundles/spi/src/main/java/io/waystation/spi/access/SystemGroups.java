@@ -2,7 +2,10 @@ package io.waystation.spi.access;
 
 import java.util.regex.Pattern;
 
-/** The consumer groups that tools use without creating them. Stateless. */
+/**
+ * Identifies the built-in consumer groups, which administration tools use without creating them
+ * first. Stateless.
+ */
 public final class SystemGroups {
 
     private static final Pattern NAMES =

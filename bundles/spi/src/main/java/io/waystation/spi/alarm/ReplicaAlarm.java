@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A condition on one replica that needs an operator's attention. Kind and subject identify it.
+ * A condition on one replica that needs an operator's attention. An alarm is identified by its kind
+ * and its subject.
  *
- * @param kind up to 64 upper-case letters, digits and underscores, such as {@code DISK_PRESSURE};
- *     the console shows the message under a general heading if it does not know the kind
- * @param subject distinguishes alarms of one kind, such as a consumer group or a peer; may be empty
+ * @param kind the type of alarm, such as {@code DISK_PRESSURE}: up to 64 upper-case letters, digits
+ *     and underscores. The console shows an unrecognized kind under a general heading
+ * @param subject what the alarm is about, such as a consumer group or a peer. It distinguishes
+ *     alarms of one kind, and may be empty
  * @param value a measurement whose unit depends on the kind; 0 if there is none
  * @param message what is wrong and what to do, in English
  */

@@ -3,13 +3,14 @@ package io.waystation.spi.alarm;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Raises and clears the alarms of one replica. Thread-safe and idempotent. Alarms are kept in
- * memory: raise one again after a restart if its condition still holds. Consoles poll every ten
- * seconds, so they may miss an alarm that is cleared sooner; the node's log has all of them.
+ * Raises and clears the alarms of one replica. Thread-safe and idempotent. Alarms are kept only in
+ * memory, so the caller must raise an alarm again after a restart if its condition still holds.
+ * Consoles poll every ten seconds and may miss an alarm that is cleared sooner, but the node's log
+ * records every alarm.
  */
 @ProviderType
 public interface ReplicaAlarms {
-    /** Discards all alarms. */
+    /** A no-op implementation that discards all alarms. */
     ReplicaAlarms NONE =
             new ReplicaAlarms() {
                 @Override
@@ -19,7 +20,10 @@ public interface ReplicaAlarms {
                 public void clear(String kind, String subject) {}
             };
 
-    /** Raises an alarm until it is cleared, or updates the one with the same kind and subject. */
+    /**
+     * Raises an alarm, which stays active until it is cleared. If an alarm with the same kind and
+     * subject is already active, it is updated.
+     */
     default void raise(ReplicaAlarm alarm) {
         raise(alarm, Long.MAX_VALUE);
     }

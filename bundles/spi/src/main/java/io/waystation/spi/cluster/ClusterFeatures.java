@@ -19,14 +19,16 @@ import java.util.Optional;
 public interface ClusterFeatures {
 
     /**
-     * Returns features with the latest level and no cluster id. This is the default for code that
-     * runs outside a node, such as unit tests.
+     * Returns an instance that reports the latest feature level and no cluster id. This is the
+     * default for code that runs outside a node, such as unit tests.
      */
     static ClusterFeatures latest() {
         return new FixedFeatures(FeatureLevel.LATEST, null);
     }
 
-    /** Returns features that never change, for tests and simulations. */
+    /**
+     * Returns an instance with a constant feature level and cluster id, for tests and simulations.
+     */
     static ClusterFeatures fixed(FeatureLevel level, ClusterId id) {
         return new FixedFeatures(level, id);
     }
@@ -50,21 +52,26 @@ public interface ClusterFeatures {
 
     /**
      * Returns whether this node has lost its data and has not reached its cluster's controller yet.
-     * Such a node must not create a controller.
+     * Such a node must wait for the existing controller instead of bootstrapping a new one.
      */
     default boolean isRejoining() {
         return false;
     }
 
-    /** Returns whether the formats of a level may be written and sent. */
+    /**
+     * Returns whether the given feature level is active, so that data may be written and sent in
+     * the formats that it introduced.
+     */
     default boolean isEnabled(FeatureLevel required) {
         return level().isAtLeast(required);
     }
 
     /**
-     * Returns the standard error text for a feature whose level is not enabled.
+     * Returns the standard error message for a feature that requires a higher feature level than
+     * the active one.
      *
-     * @param feature the subject of the sentence, such as {@code "A DR link"}
+     * @param feature the name of the feature, with which the message starts, such as {@code "A DR
+     *     link"}
      */
     default String refusal(FeatureLevel required, String feature) {
         return feature
@@ -76,9 +83,10 @@ public interface ClusterFeatures {
     }
 
     /**
-     * Checks that a level is enabled.
+     * Checks that the cluster has enabled the required feature level.
      *
-     * @throws WaystationException ({@code ERROR}) with the text of {@link #refusal} if it is not
+     * @throws WaystationException ({@code ERROR}) with the message from {@link #refusal} if the
+     *     level is not enabled
      */
     default void require(FeatureLevel required, String feature) {
         if (!isEnabled(required)) {

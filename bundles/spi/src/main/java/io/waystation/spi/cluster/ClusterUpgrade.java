@@ -11,9 +11,9 @@ import java.util.Set;
 public interface ClusterUpgrade {
 
     /**
-     * Returns the state of the upgrade as this node sees it. Non-blocking.
+     * Returns this node's view of the rolling upgrade. Non-blocking.
      *
-     * @param ignored unreachable nodes that must not block finalization
+     * @param ignored unreachable nodes that must not prevent the upgrade from being finalized
      */
     UpgradeStatus status(Set<NodeId> ignored);
 

@@ -11,12 +11,13 @@ public final class FormatVersion {
     private FormatVersion() {}
 
     /**
-     * Rejects data of a newer release. Verify the data's checksum first, so that a damaged version
-     * field is reported as damage.
+     * Rejects data whose format version is newer than this release supports. Verify the data's
+     * checksum first, so that a corrupt version field is reported as corruption.
      *
-     * @param what the subject of the error message, such as {@code "The journal"}
+     * @param what the name of the data in the error message, such as {@code "The journal"}
      * @param supported the highest version that this release reads
-     * @throws WaystationException of the given category if {@code found} is higher
+     * @throws WaystationException of the given category if {@code found} is higher than {@code
+     *     supported}
      */
     public static void rejectNewer(
             WaystationException.Category category, String what, int found, int supported) {

@@ -3,11 +3,11 @@ package io.waystation.spi.cluster;
 import java.util.List;
 
 /**
- * The feature levels of a cluster, as one node sees them.
+ * The feature levels of a cluster, as reported by one node.
  *
- * @param clusterId empty at level 1
+ * @param clusterId the id of the cluster; empty at feature level 1
  * @param featureLevel the level that is active on the reporting node
- * @param supportedLevel the highest level of the reporting node's release
+ * @param supportedLevel the highest level that the reporting node's release supports
  * @param nodes all known nodes, ordered by id
  * @param blockers the reasons why the upgrade cannot be finalized now; empty if it can
  */
@@ -23,7 +23,10 @@ public record UpgradeStatus(
         blockers = List.copyOf(blockers);
     }
 
-    /** The levels of one node. Both are 0, and the cluster id is empty, if it is unreachable. */
+    /**
+     * The active and the highest supported feature level of one node. If the node is unreachable,
+     * both levels are 0 and the cluster id is empty.
+     */
     public record NodeLevels(
             String node,
             boolean reachable,

@@ -4,18 +4,18 @@ import io.waystation.spi.Check;
 
 import java.util.List;
 
-/** An element of a panel. Text is shown literally. */
+/** An element of a console panel. Its text is displayed literally, not interpreted as markup. */
 public sealed interface PanelPart {
 
     /** A paragraph of text. */
     record Paragraph(String text) implements PanelPart {}
 
     /**
-     * A table.
+     * A table of text cells.
      *
-     * @param header names of the columns
-     * @param rows with a text for each column; a row of another length is refused with an {@link
-     *     io.waystation.spi.WaystationException}
+     * @param header the column names
+     * @param rows the rows, each with one cell per column. A row of any other length causes a
+     *     {@link io.waystation.spi.WaystationException}
      */
     record Table(List<String> header, List<List<String>> rows) implements PanelPart {
 

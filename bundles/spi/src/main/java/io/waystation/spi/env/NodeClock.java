@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface NodeClock {
 
-    /** Returns the machine's clocks. */
+    /** Returns a clock that reads this machine's wall-clock and monotonic time. */
     static NodeClock machine() {
         return ThreadEnvironment.MACHINE_CLOCK;
     }

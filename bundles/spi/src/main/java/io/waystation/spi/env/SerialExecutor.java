@@ -3,8 +3,9 @@ package io.waystation.spi.env;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Runs tasks in submission order: on one thread in production, on the event loop in simulation. A
- * task's exception is logged and does not affect later tasks. Thread-safe.
+ * An executor that runs tasks one at a time in submission order. It uses one thread in production,
+ * and the simulator's event loop in simulation. A task's exception is logged and does not affect
+ * later tasks. Thread-safe.
  */
 @ProviderType
 public interface SerialExecutor extends AutoCloseable {
@@ -27,11 +28,14 @@ public interface SerialExecutor extends AutoCloseable {
     /** Returns whether the caller is running in a task of this executor. */
     boolean inExecutor();
 
-    /** Rejects new tasks, cancels timers and waits for the queued tasks. */
+    /**
+     * Closes the executor: rejects new tasks, cancels delayed tasks and waits for the queued tasks
+     * to finish.
+     */
     @Override
     void close();
 
-    /** A scheduled task. */
+    /** A handle for cancelling a delayed task. */
     @FunctionalInterface
     interface Scheduled {
         /** Keeps the task from running if it has not started. */

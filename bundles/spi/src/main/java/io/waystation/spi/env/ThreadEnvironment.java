@@ -20,14 +20,14 @@ public final class ThreadEnvironment implements NodeEnvironment {
     /**
      * Creates an environment at the latest feature level.
      *
-     * @param failures receives the executor's name and each task's exception, on the executor's
-     *     thread
+     * @param failures called with the executor's name and the exception whenever a task throws, on
+     *     that executor's thread
      */
     public ThreadEnvironment(BiConsumer<String, Throwable> failures) {
         this(failures, ClusterFeatures.latest());
     }
 
-    /** Creates the environment of a node whose cluster has the given features. */
+    /** Creates an environment that reports the given feature level and cluster id. */
     public ThreadEnvironment(BiConsumer<String, Throwable> failures, ClusterFeatures features) {
         this(failures, features, MACHINE_CLOCK);
     }

@@ -18,7 +18,8 @@ import java.util.function.BiConsumer;
  */
 final class ThreadExecutor implements SerialExecutor {
     /**
-     * The number of tasks between timer checks. Reading the clock costs as much as a small task.
+     * The number of tasks to run between checks for due timers. Checking after every task would be
+     * too expensive, because reading the clock costs as much as a small task.
      */
     private static final int TASKS_PER_TIMER_CHECK = 32;
 
@@ -28,8 +29,8 @@ final class ThreadExecutor implements SerialExecutor {
     private final Thread thread;
 
     /**
-     * The tasks submitted by the executor's own thread. Each runs after the ring tasks that were
-     * submitted before it.
+     * The tasks submitted by the executor's own thread. Each one runs after the tasks that other
+     * threads added to the ring before it.
      */
     private final ArrayDeque<LocalTask> localTasks = new ArrayDeque<>();
 
@@ -173,7 +174,8 @@ final class ThreadExecutor implements SerialExecutor {
                 LockSupport.parkNanos(this, Math.max(1, first.dueNs - clock.monotonicNs()));
             }
         } else {
-            // A producer has claimed a slot and is about to fill it.
+            // Another thread has claimed the next slot of the ring but has not stored its task yet.
+            // Spin until it does.
             Thread.onSpinWait();
         }
         isParked = false;

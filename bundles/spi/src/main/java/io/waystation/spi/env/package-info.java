@@ -1,5 +1,6 @@
 /**
- * Clock, randomness and executors, so that a whole group can run in one thread under a simulator.
+ * Abstractions of the clock, randomness and executors. They allow a simulator to run all replicas
+ * of a broker group in one thread.
  */
 @Export
 @Version("0.1.0")

@@ -40,11 +40,13 @@ public final class DurableFiles {
     }
 
     /**
-     * Creates or replaces a file: writes its {@link #temporary} file, fsyncs it, renames it and
-     * fsyncs the directory.
+     * Creates or replaces a file. It writes the content to a {@link #temporary} file, fsyncs and
+     * renames that file, and then fsyncs the directory.
      *
-     * @param attributes of the new file, such as permissions; set before any content is written
-     * @throws IOException if it fails; the file then has its complete old or new content
+     * @param attributes the attributes of the new file, such as permissions; they are set before
+     *     any content is written
+     * @throws IOException if any step fails; the file then has either its complete old content or
+     *     its complete new content
      */
     public static void replace(Path path, Content content, FileAttribute<?>... attributes)
             throws IOException {
@@ -68,7 +70,10 @@ public final class DurableFiles {
         }
     }
 
-    /** Returns where {@code replace} writes the new content before it renames the file. */
+    /**
+     * Returns the path of the temporary file to which {@code replace} writes the new content before
+     * the rename.
+     */
     public static Path temporary(Path path) {
         return path.resolveSibling(path.getFileName() + ".new");
     }

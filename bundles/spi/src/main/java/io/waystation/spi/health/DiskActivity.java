@@ -1,10 +1,12 @@
 package io.waystation.spi.health;
 
 /**
- * The current progress of one kind of blocking disk operation, sampled to detect a stalled disk.
+ * The progress of one kind of blocking disk operation. The node samples it periodically to detect a
+ * stalled disk.
  *
- * @param name unique on the node; a noun phrase for messages, such as "the fsync of group g1"
- * @param isWaiting whether an operation is in flight
- * @param completed a value that changes whenever an operation completes
+ * @param name a noun phrase that names the operation in messages, such as "the fsync of group g1";
+ *     unique on the node
+ * @param isWaiting whether a disk operation of this kind is in progress
+ * @param completed a value that changes whenever such an operation completes
  */
 public record DiskActivity(String name, boolean isWaiting, long completed) {}

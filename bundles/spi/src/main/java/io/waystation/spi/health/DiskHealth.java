@@ -2,7 +2,7 @@ package io.waystation.spi.health;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The state of this node's disk, as an OSGi service. Thread-safe; never blocks. */
+/** An OSGi service that reports whether this node's disk has stalled. Thread-safe; never blocks. */
 @ProviderType
 public interface DiskHealth {
     /**

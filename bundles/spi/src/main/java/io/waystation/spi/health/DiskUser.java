@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A component that stops serving when the disk stalls. Register it as an OSGi service; the node
- * then hands its roles to other nodes when the component makes no progress.
+ * A component that depends on the disk and stops serving if the disk stalls. Register it as an OSGi
+ * service, so that the node monitors it. If the component makes no progress, the node hands its
+ * roles, such as being a group's master, over to other nodes.
  *
- * <p>It is polled twice a second, by one thread. Methods must not block, log, or take a lock that
- * is held across I/O.
+ * <p>The component is polled twice a second, by one thread. Its methods must not block, log, or
+ * take a lock that is held across I/O.
  */
 @ConsumerType
 public interface DiskUser {

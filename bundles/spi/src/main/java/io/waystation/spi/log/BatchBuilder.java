@@ -27,9 +27,9 @@ public final class BatchBuilder {
     }
 
     /**
-     * Starts a record and discards the previous one.
+     * Starts a new batch record and discards the previous one.
      *
-     * @param position its position in the log
+     * @param position the log position of the new record
      * @param storeTimeMs the store time of all its entries
      */
     public void begin(long position, long storeTimeMs) {
@@ -69,12 +69,13 @@ public final class BatchBuilder {
     }
 
     /**
-     * Starts an entry.
+     * Starts an entry in the current record.
      *
-     * @param kind 1 to 62, see {@link EntryKind}
-     * @param bodyBytesMax the maximum size of the body; the record must not exceed {@link
+     * @param kind the entry's {@link EntryKind}, from 1 to 62
+     * @param bodyBytesMax the maximum size of the entry's body; the record must not exceed {@link
      *     BatchRecord#LENGTH_MAX}
-     * @return the buffer to write the body to, at its position; valid until {@link #endEntry}
+     * @return the buffer to which the caller writes the body, starting at the buffer's current
+     *     position; valid until {@link #endEntry}
      */
     public ByteBuffer beginEntry(int kind, int version, int bodyBytesMax) {
         Check.that(entryAt == ENTRY_NONE, "entry begun inside an entry");
@@ -104,7 +105,7 @@ public final class BatchBuilder {
         entryAt = ENTRY_NONE;
     }
 
-    /** Ends the record. */
+    /** Completes the current batch record and returns it. */
     public BatchRecord finish() {
         Check.that(entryAt == ENTRY_NONE, "record ended inside an entry");
         int length = buffer.position();

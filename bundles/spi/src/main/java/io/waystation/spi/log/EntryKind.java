@@ -32,7 +32,9 @@ public final class EntryKind {
     /** A half message, which is invisible until its transaction commits. */
     public static final int HALF = 9;
 
-    /** A transaction check, with the time of the next one. */
+    /**
+     * The broker checked an unresolved transaction. The entry records the time of the next check.
+     */
     public static final int HALF_CHECK = 10;
 
     /** A transaction was committed or rolled back, or the broker stopped checking it. */
@@ -41,10 +43,13 @@ public final class EntryKind {
     /** Messages were delivered by POP and are temporarily invisible. */
     public static final int POP_DELIVERY = 12;
 
-    /** POP deliveries were acknowledged or moved for a retry. */
+    /**
+     * Messages that were delivered by POP were acknowledged, or were moved so that they can be
+     * retried.
+     */
     public static final int POP_SETTLED = 13;
 
-    /** The invisibility of a POP delivery changed. */
+    /** The invisibility timeout of a message that was delivered by POP was changed. */
     public static final int POP_INVISIBLE = 14;
 
     /** A consumer group's request mode for a topic: pull or POP. */
@@ -58,10 +63,10 @@ public final class EntryKind {
 
     /**
      * Marks a gap in log positions and queue offsets. A master writes it if its log may lack
-     * records that others have seen. The record may start far beyond the end of the previous one.
-     * Afterwards, each queue's next offset is at least the position of this record. Because a
-     * message's offset never exceeds its position, no position or offset of the missing records is
-     * reused. The entry has no body.
+     * records that others have already seen, as after an unclean election. The record with this
+     * entry may start far beyond the end of the previous record. Afterwards, each queue's next
+     * offset is at least the position of this record. A message's offset never exceeds its
+     * position, so no position or offset of the missing records is reused. The entry has no body.
      */
     public static final int HOLE = 17;
 
@@ -71,16 +76,22 @@ public final class EntryKind {
     /** A JMS message, or a chunk of one. Feature level 2. */
     public static final int JMS_PAYLOAD = 25;
 
-    /** Names the primary site of a group that is linked to another site; feature level 2. */
+    /**
+     * Names the primary site of a group that is replicated to another site for disaster recovery.
+     * Feature level 2.
+     */
     public static final int SITE = 32;
 
     /**
-     * A checkpoint of the retention state: the master's clock, any pause of retention, and
-     * counters. Feature level 2.
+     * A checkpoint of the retention state: the master's clock, whether retention is paused, and the
+     * retention counters. Feature level 2.
      */
     public static final int RETENTION = 40;
 
-    /** Offset resets that running consumers have yet to adopt, or have adopted. Feature level 2. */
+    /**
+     * Tracks which consumer offset resets the running consumers have adopted and which are still
+     * pending. Feature level 2.
+     */
     public static final int OFFSET_RESET = 41;
 
     /** A command for a state machine that is separate from the broker and keeps its own log. */

@@ -7,11 +7,14 @@ import io.waystation.spi.WaystationException.Category;
 public enum FrameKind {
     /** A batch record, which advances the log position by its length. */
     RECORD(1),
-    /** The start of a term, or a strategy's placeholder. It does not advance the log position. */
+    /**
+     * A marker for the start of a term, or a placeholder that the replication strategy writes. It
+     * does not advance the log position.
+     */
     NO_OP(2),
     /**
-     * A strategy's own data, such as the members of a Raft group. It does not advance the log
-     * position.
+     * Data that belongs to the replication strategy, such as the members of a Raft group. It does
+     * not advance the log position.
      */
     CONFIGURATION(3);
 

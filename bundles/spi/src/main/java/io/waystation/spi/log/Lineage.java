@@ -28,7 +28,7 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     /** The maximum number of epochs in a lineage; older ones are dropped. */
     public static final int EPOCHS_MAX = 128;
 
-    /** The lineage of an empty log. */
+    /** The lineage (history of epochs) of an empty log. */
     public static final Lineage EMPTY = new Lineage(0, List.of(), 0, 0);
 
     private static final byte VERSION = 1;
@@ -36,24 +36,25 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     private static final int HEADER_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES + Short.BYTES;
 
     /**
-     * Consecutive records of one writer.
+     * A run of consecutive log records from one writer.
      *
-     * @param startPosition where the preceding record ends
-     * @param previousChecksum checksum of the preceding record; 0 if it is unknown or there is none
+     * @param startPosition the log position at which the record before this epoch ends
+     * @param previousChecksum the checksum of the record before this epoch; 0 if it is unknown or
+     *     there is none
      */
     public record Epoch(long id, long startPosition, int previousChecksum) {}
 
     /** How one log relates to another. */
     public enum Relation {
-        /** Both have the same records. */
+        /** Both logs have the same records. */
         EQUAL,
         /** The other log has all records of this one, and more. */
         PREFIX,
         /** This log has all records of the other one, and more. */
         EXTENSION,
-        /** After a common beginning, each has records that the other lacks. */
+        /** The logs share a prefix, after which each has records that the other lacks. */
         FORKED,
-        /** They began separately and have no record in common. */
+        /** The logs were started independently and have no record in common. */
         UNRELATED,
         /**
          * The known epochs are not enough to determine the relation. The caller must compare the
@@ -80,14 +81,15 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
         epochs = List.copyOf(epochs);
     }
 
-    /** Returns the lineage of this log with one more record. */
+    /** Returns the lineage that this log has after the given record is appended. */
     public Lineage after(BatchRecord record) {
         long id = record.epochId();
         if (epochs.isEmpty() ? id == 0 : id == epochs.getLast().id) {
             return new Lineage(logId, epochs, record.endPosition(), record.crc());
         }
         if (id == 0) {
-            // An offset gap has no epoch id, so it forms its own epoch with a derived id.
+            // A record that marks an offset gap has no epoch id. Treat it as a separate epoch, with
+            // an id derived from its checksum and position.
             id = ((long) record.crc() << Integer.SIZE) ^ record.position();
         }
         List<Epoch> next =
@@ -96,7 +98,10 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
         return new Lineage(endPosition == 0 ? id : logId, next, record.endPosition(), record.crc());
     }
 
-    /** Compares this log with another. Records that retention has deleted still count. */
+    /**
+     * Compares this log with another by their lineages. The comparison also covers records that
+     * retention has since deleted.
+     */
     public Comparison compare(Lineage other) {
         long common = Math.max(endOfCommonEpoch(other), lastCommonBoundary(other));
         if (common == 0 && endPosition > 0 && other.endPosition > 0) {
@@ -137,8 +142,9 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     }
 
     /**
-     * Returns the last epoch boundary or log end that has the same position and the same preceding
-     * record checksum in both lineages, or 0 if there is none.
+     * Returns the highest log position at which both lineages have an epoch boundary or their log
+     * end, and agree on the checksum of the preceding record. Returns 0 if there is no such
+     * position.
      */
     private long lastCommonBoundary(Lineage other) {
         for (int own = epochs.size(); own >= 0; own--) {
@@ -182,9 +188,10 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     }
 
     /**
-     * Reads what {@link #encode} wrote, and advances the buffer.
+     * Decodes a lineage that {@link #encode} wrote, and advances the buffer.
      *
-     * @throws WaystationException ({@code ERROR}) if it is malformed or of a later version
+     * @throws WaystationException ({@code ERROR}) if the data is malformed or has a newer format
+     *     version
      */
     public static Lineage decode(ByteBuffer in) {
         try {

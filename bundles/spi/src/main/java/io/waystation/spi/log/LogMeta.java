@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Small durable values that a strategy stores with its log, such as a vote. Thread-safe; methods
- * block.
+ * A durable store for small values that a replication strategy keeps with its log, such as its vote
+ * in an election. Thread-safe; methods block.
  */
 @ProviderType
 public interface LogMeta {

@@ -30,17 +30,26 @@ public final class MessageEntry {
 
     private MessageEntry() {}
 
-    /** Returns the key that identifies a queue in this group's log. */
+    /**
+     * Packs a topic number and a queue id into the key that identifies the queue in a broker
+     * group's log.
+     */
     public static long queue(int topicNumber, int queueId) {
         return ((long) topicNumber << Integer.SIZE) | (queueId & 0xFFFF_FFFFL);
     }
 
-    /** Returns the number of bytes before the stored message, excluding the entry header. */
+    /**
+     * Returns the length of the indexed fields that precede the stored message in an entry's body,
+     * for the given number of keys. The entry header is not included.
+     */
     public static int prefixLength(int keys) {
         return FIXED_LENGTH + keys * Long.BYTES;
     }
 
-    /** Writes the prefix; the caller writes the stored message next. */
+    /**
+     * Writes the indexed fields at the start of a message entry's body. The caller writes the
+     * stored message after them.
+     */
     public static void putPrefix(
             ByteBuffer body, long queue, long offset, int tagsHash, long[] keyHashes, int keys) {
         Check.that(keys <= KEYS_MAX, "%s keys", keys);

@@ -15,8 +15,9 @@ public final class MessageLimits {
     public static final int BODY_BYTES_MAX = 10 << 20;
 
     /**
-     * The maximum stored size of one send request. Messages between nodes are limited to 17 MiB,
-     * and must have room for the request's record, headers and other, smaller records.
+     * The maximum stored size of one send request. It is below the 17 MiB limit on messages between
+     * nodes, because a replication message must hold the request's record plus headers and other,
+     * smaller records.
      */
     public static final int STORED_BYTES_MAX = 16 << 20;
 

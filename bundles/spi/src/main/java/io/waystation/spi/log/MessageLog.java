@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * A strategy's view of one replica's log, which addresses frames by index and records by position.
+ * One replica's log, as used by a replication strategy. Frames are addressed by index, and the
+ * records in them by byte position.
  *
  * <p>Only one thread at a time, the log's writer, may append, truncate or reset; any thread may
  * read. Methods may block on disk I/O. After a {@code FATAL} error the disk state is unknown and
  * the replica must stop.
  *
- * <p>{@linkplain io.waystation.spi.store.GroupStore#apply Applied} frames are committed, and suffix
- * truncation never removes them.
+ * <p>Frames that have been {@linkplain io.waystation.spi.store.GroupStore#apply applied} to the
+ * store are committed, and suffix truncation never removes them.
  */
 @ProviderType
 public interface MessageLog {
@@ -26,22 +27,23 @@ public interface MessageLog {
     LogBounds bounds();
 
     /**
-     * Appends frames. Payloads are copied and readable on return, so they can be replicated during
-     * the {@linkplain #force fsync}.
+     * Appends frames to the log. Their payloads are copied and can be read as soon as this method
+     * returns, so they can be replicated during the {@linkplain #force fsync}.
      *
-     * @param frames consecutive from {@code lastIndex + 1}; a record must {@linkplain
-     *     BatchRecord#follows follow} {@code endPosition}
-     * @throws WaystationException {@code RETRY} if the disk is full or the store is too far behind,
-     *     and nothing was appended; {@code ERROR} if a frame does not continue the log; {@code
-     *     FATAL} if the write failed
+     * @param frames frames with consecutive indexes that start at {@code lastIndex + 1}. A record
+     *     must {@linkplain BatchRecord#follows follow} the log's {@code endPosition}
+     * @throws WaystationException {@code RETRY} if the disk is full or the store lags too far
+     *     behind the log, in which case nothing was appended; {@code ERROR} if a frame does not
+     *     continue the log; {@code FATAL} if the write failed
      */
     void append(List<LogFrame> frames);
 
     /**
      * Makes all appended frames durable in one group commit.
      *
-     * @param durable called once, in call order, on any thread and possibly before this returns;
-     *     not called if this throws
+     * @param durable runs once, when the frames are durable. Callbacks run in the order of the
+     *     calls, on any thread, and possibly before this method returns. It does not run if this
+     *     method throws
      * @throws WaystationException {@code FATAL} if the fsync failed
      */
     void force(Runnable durable);

@@ -9,27 +9,31 @@ import java.util.Map;
  * An operation that a plugin offers to operators. Register it as an OSGi service; the node checks
  * the caller's role and audits each run.
  *
- * <p>Methods may be called concurrently. Only {@link #preview} and {@link #run} may block; the
- * caller waits 30 seconds for them. They throw {@link IllegalArgumentException} to reject their
- * arguments. Arguments appear in the audit log, so they must not be secrets.
+ * <p>Methods may be called concurrently. Only {@link #preview} and {@link #run} may block, and the
+ * caller waits up to 30 seconds for them. These two methods reject invalid arguments by throwing
+ * {@link IllegalArgumentException}. Arguments appear in the audit log, so they must not be secrets.
  */
 @ConsumerType
 public interface PluginAction {
 
-    /** Returns a name that is unique within the plugin, such as {@code flush-cache}. */
+    /**
+     * Returns the action's name, such as {@code flush-cache}. It must be unique within the plugin.
+     */
     String name();
 
     /** Returns one sentence that describes the action. */
     String summary();
 
-    /** Returns the names of the arguments. A request must give exactly these. */
+    /**
+     * Returns the names of the action's arguments. A request must supply all of them and no others.
+     */
     default List<String> parameters() {
         return List.of();
     }
 
     /**
-     * Returns whether the action and its preview need the administrator instead of the operator
-     * role.
+     * Returns whether running or previewing the action requires the administrator role. Otherwise
+     * the operator role is enough.
      */
     default boolean requiresAdministrator() {
         return false;

@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * One series, exported as {@code waystation_plugin_<name>} with the additional label {@code
- * plugin}.
+ * The current value of one of a plugin's metric series. It is exported as {@code
+ * waystation_plugin_<name>} with the additional label {@code plugin}.
  *
- * @param name lower-case letters, digits and underscores, as are label names; a counter if it ends
- *     in {@code _total}, otherwise a gauge
- * @param help one sentence
+ * @param name the metric name. Like the label names, it consists of lower-case letters, digits and
+ *     underscores. The metric is a counter if the name ends in {@code _total}, and otherwise a
+ *     gauge
+ * @param help one sentence that describes the metric
  */
 public record PluginMetric(String name, String help, Map<String, String> labels, double value) {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,99}");

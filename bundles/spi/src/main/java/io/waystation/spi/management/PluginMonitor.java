@@ -21,7 +21,7 @@ public interface PluginMonitor {
         return List.of();
     }
 
-    /** Returns the current values. */
+    /** Returns the current values of the plugin's metrics. */
     default List<PluginMetric> metrics() throws Exception {
         return List.of();
     }

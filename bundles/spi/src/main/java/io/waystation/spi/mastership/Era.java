@@ -8,18 +8,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A strategy epoch: the part of a group's log that is written under one replication strategy. The
- * controller decides when an epoch starts. Of two epochs, the one with the higher {@code since}
- * takes precedence.
+ * A strategy epoch: the part of a broker group's log that is written under one replication
+ * strategy. The controller decides when an epoch starts. Of two epochs, the one with the higher
+ * {@code since} takes precedence.
  *
- * @param strategy the name of the strategy; empty in the first epoch, which uses the nodes'
- *     settings
- * @param isSelfElected whether the replicas elect their master themselves
- * @param since the exclusive lower bound of the epoch's terms
+ * @param strategy the name of the strategy; empty in the first epoch, whose strategy comes from the
+ *     nodes' settings
+ * @param isSelfElected whether the replicas elect their master themselves, rather than the
+ *     controller
+ * @param since a term that is lower than every term of this epoch
  * @param start the last valid frame of the previous epoch; any later frames of that epoch are
- *     invalid. After {@code cluster recover}, it has index 0 and the term of the last known master
- * @param founders the initial members with their {@linkplain ReplicaIdentity#replicaId replica
- *     ids}; a majority of them has the log up to {@code start}
+ *     invalid. After the {@code cluster recover} command, it has index 0 and the term of the last
+ *     known master
+ * @param founders the epoch's initial members with their {@linkplain ReplicaIdentity#replicaId
+ *     replica ids}; a majority of them has the log up to {@code start}
  */
 public record Era(
         String strategy,

@@ -13,17 +13,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The controller's state of a group. The higher version takes precedence.
+ * The state of a broker group as decided by the controller, including its master and in-sync set.
+ * Of two decisions, the one with the higher version takes precedence.
  *
  * @param version increases with every change
  * @param term the term of the last election
  * @param master the master of that term, or null
- * @param inSync the replicas that have every committed entry; only these are electable
- * @param members all replicas with their registration numbers, which are 0 initially and change at
- *     each start of a replica
+ * @param inSync the replicas that have every committed entry; only these can be elected
+ * @param members all replicas with their registration numbers. A registration number is 0 initially
+ *     and changes each time the replica starts
  * @param options the group's options from the cluster configuration, which override node settings
- * @param era the current strategy epoch
- * @param reach the log positions that the master may use
+ * @param era the current strategy epoch, which names the group's replication strategy
+ * @param reach the range of log positions that is reserved for the master
  */
 public record GroupDecision(
         GroupName group,
@@ -42,7 +43,10 @@ public record GroupDecision(
         options = Collections.unmodifiableMap(new TreeMap<>(options));
     }
 
-    /** Creates a decision in the first strategy epoch, without options. */
+    /**
+     * Creates a decision for a group that has no options and has never changed its replication
+     * strategy.
+     */
     public GroupDecision(
             GroupName group,
             long version,
@@ -62,7 +66,7 @@ public record GroupDecision(
         return members.getOrDefault(node, 0L);
     }
 
-    /** Returns a copy with other position limits. */
+    /** Returns a copy with a different range of log positions reserved for the master. */
     public GroupDecision withReach(Reach other) {
         return new GroupDecision(
                 group, version, term, master, inSync, members, options, era, other);

@@ -6,11 +6,12 @@ import io.waystation.spi.log.LogBounds;
 import java.util.Comparator;
 
 /**
- * The end of a replica's log, ordered by the last frame's term and then its index.
+ * The end of a replica's log. Instances are ordered by the term of the last frame and then by its
+ * index.
  *
- * @param index the last frame's index, or 0
+ * @param index the last frame's index, or 0 if there is none
  * @param term the last frame's term
- * @param position the position after the last record
+ * @param position the log position after the last record
  */
 public record LogEnd(long index, Term term, long position) implements Comparable<LogEnd> {
     /** The end of a new log. */

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A replica's interface to the controller. Thread-safe; never blocks or throws. Requests are
- * retried until they arrive or until {@link #leave}.
+ * A replica's interface to the controller. Thread-safe; never blocks or throws. Each request is
+ * retried until it reaches the controller or {@link #leave} is called.
  */
 @ProviderType
 public interface Mastership {
@@ -35,7 +35,7 @@ public interface Mastership {
 
                 @Override
                 public void leave() {
-                    // There is no registration to end.
+                    // There is no controller to deregister from.
                 }
             };
 
@@ -52,11 +52,12 @@ public interface Mastership {
     void join(LogEnd end, Consumer<GroupDecision> decisions);
 
     /**
-     * Reports whether this replica is verified. It is verified if, since it started, its log has
-     * been compared with a master's log and has all of that master's committed records. This
-     * matters because a disk can be rolled back to an older state. The controller elects among
-     * unverified replicas only after the whole in-sync set has reported, or after a timeout. Pass
-     * false before {@link #join}; a replica that never calls this method counts as verified.
+     * Tells the controller whether this replica's log is verified. A log is verified if, since the
+     * replica started, it has been compared with a master's log and found to have all of that
+     * master's committed records. This matters because a disk can be rolled back to an older state.
+     * The controller elects an unverified replica only after every in-sync replica has reported, or
+     * after a timeout. Pass false before {@link #join}; a replica that never calls this method
+     * counts as verified.
      */
     default void setVerified(boolean isVerified) {
         // The default implementation has no controller to notify.
@@ -90,21 +91,22 @@ public interface Mastership {
 
     /**
      * Returns whether this master may acknowledge or commit records while its log ends at the given
-     * position. The position must not exceed a limit that is known to a majority of the
-     * controller's voters. The controller uses that limit to estimate the data loss of an unclean
-     * election. Do not cache the result.
+     * position. The position must not exceed the limit that the controller has reserved for the
+     * master, as known to a majority of the controller's voters. The controller uses that limit to
+     * estimate the data loss of an unclean election. Do not cache the result.
      */
     default boolean covers(Term term, long position) {
         return true;
     }
 
     /**
-     * Starts handing the master role over to an in-sync replica. Success is reported by a new
-     * {@link GroupDecision}; without one, this master resumes after two seconds. If the replicas
-     * {@linkplain #takeOrders elect their master themselves}, this replica is instructed to perform
-     * the hand-over.
+     * Starts handing the master role over to an in-sync replica. A new {@link GroupDecision}
+     * reports success. If none arrives within two seconds, this replica continues as master. If the
+     * replicas {@linkplain #takeOrders elect their master themselves}, this replica is instructed
+     * to perform the hand-over.
      *
-     * @return false if this replica is neither a controller-elected master nor self-electing
+     * @return false if this replica is not a controller-elected master and its group does not elect
+     *     its own master
      */
     default boolean handOver() {
         return false;
@@ -121,10 +123,11 @@ public interface Mastership {
 
     /**
      * Starts handing the master role over to an in-sync replica whose log has all of this master's
-     * records and more. Success is reported by a new {@link GroupDecision}; without one, this
-     * master resumes after two seconds. Idempotent.
+     * records and more. A new {@link GroupDecision} reports success. If none arrives within two
+     * seconds, this replica continues as master. Idempotent.
      *
-     * @param common the last frame that both logs have; this log must have no record after it
+     * @param common the last frame that both logs have; this master's log must have no record after
+     *     it
      */
     default void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
         // The default implementation has no controller to notify.
@@ -139,19 +142,24 @@ public interface Mastership {
         // The default implementation has no controller to notify.
     }
 
-    /** Records in the election history that this master accepts messages. */
+    /**
+     * Records in the controller's election history that this master has started to accept messages.
+     */
     default void serves(Term term) {
         // The default implementation keeps no election history.
     }
 
     /**
-     * Records in the election history that this replica truncated messages to follow the master of
-     * a term.
+     * Records in the controller's election history how many messages this replica truncated from
+     * its log in order to follow the master of the given term.
      */
     default void cutOff(Term term, long messages) {
         // The default implementation keeps no election history.
     }
 
-    /** Ends participation; nothing more is sent or delivered for this replica. */
+    /**
+     * Disconnects this replica from the controller. No further requests are sent and no further
+     * decisions are delivered.
+     */
     void leave();
 }

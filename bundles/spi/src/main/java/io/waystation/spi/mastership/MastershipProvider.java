@@ -37,11 +37,12 @@ public interface MastershipProvider {
     }
 
     /**
-     * Subscribes to notifications about groups for which this node's replicas differ from the
-     * desired placement. A notification is repeated about once a second until the difference is
-     * resolved. Call this method once.
+     * Subscribes to notifications about misplaced groups. A group is reported if the replicas that
+     * this node hosts do not match the group's desired members. The notification is repeated about
+     * once a second until they match. Call this method once.
      *
-     * @param placements called on any thread; must not block
+     * @param placements receives the desired members of each such group. It is called on any thread
+     *     and must not block
      */
     default void watch(Consumer<Placement> placements) {
         // The default implementation has no controller that supplies placements.

@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A master's request for the next strategy epoch.
+ * A master's request that the controller switch its group to another replication strategy, which
+ * starts a new strategy epoch ({@link Era}).
  *
- * @param before the {@link Era#since} of the ending epoch
+ * @param before the {@link Era#since} of the epoch that ends
  * @param term the master's term
- * @param end the final committed frame
+ * @param end the last committed frame of the epoch that ends
  * @param holders the replicas known to have that frame
- * @param strategy the next strategy
- * @param isSelfElected as in {@link Era}
+ * @param strategy the name of the new strategy
+ * @param isSelfElected whether the replicas elect their master themselves under the new strategy
  */
 public record NextEra(
         Term before,

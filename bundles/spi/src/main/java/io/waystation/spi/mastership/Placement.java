@@ -6,9 +6,9 @@ import io.waystation.spi.NodeId;
 import java.util.List;
 
 /**
- * The desired members of a group.
+ * The nodes that should host the replicas of a broker group.
  *
- * @param members preferred master first
+ * @param members the desired nodes, with the preferred master first
  */
 public record Placement(GroupName group, List<NodeId> members) {
     public Placement {

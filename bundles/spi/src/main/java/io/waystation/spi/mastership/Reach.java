@@ -10,6 +10,6 @@ package io.waystation.spi.mastership;
  * @param limit the exclusive upper bound, which the controller advances well before it is reached
  */
 public record Reach(long start, long limit) {
-    /** No restriction. */
+    /** An unrestricted range, which lets a master use any log position. */
     public static final Reach ANY = new Reach(0, Long.MAX_VALUE);
 }

@@ -11,12 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A replica's current strategy epoch ({@link Era}), as stored in its log metadata.
+ * A replica's current strategy epoch ({@link Era}): the part of the log that is written under one
+ * replication strategy. It is stored in the replica's log metadata.
  *
- * @param strategy as in {@link Era}
- * @param since as in {@link Era}
- * @param start as in {@link Era}
- * @param founders as in {@link Era}
+ * @param strategy the name of the replication strategy; empty in the first epoch
+ * @param since a term that is lower than every term of this epoch
+ * @param start the last valid frame of the previous epoch
+ * @param founders the epoch's initial members
  * @param isFounder whether this replica is an initial member and still has the data that it had at
  *     the start of the epoch
  * @param committedIndex the last index known to be committed when the replica entered the epoch
@@ -41,7 +42,10 @@ public record ReplicaEra(
         return since.equals(Term.NONE);
     }
 
-    /** Loads the saved epoch, or returns the first one. */
+    /**
+     * Loads the strategy epoch from a log's metadata. Returns the initial epoch if none has been
+     * saved.
+     */
     public static ReplicaEra of(LogMeta meta) {
         byte[] saved = meta.get(NAME);
         if (saved == null) {
@@ -68,7 +72,7 @@ public record ReplicaEra(
         return nodes.stream().map(NodeId::value).collect(Collectors.joining(","));
     }
 
-    /** Saves this epoch durably. */
+    /** Durably saves this strategy epoch in a log's metadata. */
     public void keep(LogMeta meta) {
         String text =
                 Stream.of(

@@ -1,14 +1,16 @@
 package io.waystation.spi.mastership;
 
 /**
- * Identifies a replica's data, to detect that it may have been lost.
+ * Identifies a replica's data, so that the controller can detect that the data may have been lost.
  *
- * @param replicaId random, created with the data directory
- * @param diskId identifies the volume of that directory; it may change if the replica {@linkplain
- *     Mastership#setVerified is verified}
- * @param bootId identifies the operating system's boot
- * @param stoppedCleanly whether the previous incarnation shut down cleanly
- * @param forcesToDevice whether it fsyncs before acknowledging (flush {@code sync})
+ * @param replicaId a random id that is generated when the data directory is created
+ * @param diskId identifies the volume that holds the data directory. A changed volume is tolerated
+ *     if the replica's log is then {@linkplain Mastership#setVerified verified} against a master's
+ *     log
+ * @param bootId identifies the current boot of the operating system
+ * @param stoppedCleanly whether the replica's previous run shut down cleanly
+ * @param forcesToDevice whether the replica fsyncs before it acknowledges a write (flush mode
+ *     {@code sync})
  */
 public record ReplicaIdentity(
         String replicaId,
@@ -24,8 +26,8 @@ public record ReplicaIdentity(
 
     /**
      * Returns whether the replica may have lost the end of its log since its previous run. This is
-     * possible if that run did not fsync, did not shut down cleanly, and the operating system has
-     * rebooted since.
+     * possible only if all three conditions hold: that run did not fsync, it did not shut down
+     * cleanly, and the operating system has rebooted since.
      */
     public boolean mayLackTail(ReplicaIdentity before) {
         return !stoppedCleanly && !before.forcesToDevice && !bootId.equals(before.bootId);

@@ -8,8 +8,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Set;
 
 /**
- * The controller's interface to a self-electing replica. Called on any thread; methods must not
- * block.
+ * The callbacks through which the controller manages a replica whose group elects its own master.
+ * They are called on any thread and must not block.
  */
 @ConsumerType
 public interface SelfElectedReplica {
@@ -19,7 +19,10 @@ public interface SelfElectedReplica {
      */
     Set<NodeId> members();
 
-    /** Receives the desired state. Called repeatedly; the state may be up to a second old. */
+    /**
+     * Receives the group's desired state from the controller. Called repeatedly; the state may be
+     * up to a second old.
+     */
     void want(GroupWish wish);
 
     /**
@@ -31,9 +34,9 @@ public interface SelfElectedReplica {
     }
 
     /**
-     * Requests a hand-over if this replica is master.
+     * Asks this replica to hand the master role over, if it is the master.
      *
-     * @param to the target, or null for any in-sync replica
+     * @param to the node that should become master, or null for any in-sync replica
      */
     void handOver(@Nullable NodeId to);
 }

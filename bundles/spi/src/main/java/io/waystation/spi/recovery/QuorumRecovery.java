@@ -23,8 +23,9 @@ import java.util.Set;
 @ProviderType
 public interface QuorumRecovery {
     /**
-     * The name of a file in a replica's directory that records the index of the replica's last
-     * frame. If the log still ends at that index, the broker treats the whole log as committed.
+     * The name of a marker file in a replica's directory. The file contains the index of the
+     * replica's last frame. If the log still ends at that index, the broker treats the whole log as
+     * committed.
      */
     String COMMIT_MARKER = "recovered-commit";
 
@@ -32,8 +33,8 @@ public interface QuorumRecovery {
     Plan preview(Request request) throws IOException;
 
     /**
-     * Rewrites the node's data. If it is interrupted, the node must not start until a second call
-     * has succeeded.
+     * Performs the recovery by rewriting the node's data. If the call is interrupted, the node must
+     * not start until a second call has succeeded.
      */
     Plan recover(Request request) throws IOException;
 
@@ -60,9 +61,9 @@ public interface QuorumRecovery {
     record Plan(Set<NodeId> lost, List<GroupPlan> groups, List<String> notes) {}
 
     /**
-     * The outcome for one broker group.
+     * The outcome of a recovery for one broker group.
      *
-     * @param survivors the members from whose replicas the group continues
+     * @param survivors the members whose replicas remain, and with which the group continues
      * @param loss a description of the possible data loss, for the operator
      */
     record GroupPlan(GroupName group, String strategy, Set<NodeId> survivors, String loss) {}

@@ -19,9 +19,9 @@ public final class AdoptedLog {
     private AdoptedLog() {}
 
     /**
-     * Durably marks a log as adopted.
+     * Durably marks a log as adopted, that is, copied from another site or restored from a backup.
      *
-     * @param localTerm the last term of the replica whose data this log replaces
+     * @param localTerm the last term in the local log that the adopted log replaces
      */
     public static void mark(MessageLog log, Term localTerm) {
         long term = Math.max(localTerm.value(), log.bounds().lastTerm().value());
@@ -29,8 +29,8 @@ public final class AdoptedLog {
     }
 
     /**
-     * Returns the higher of the last terms of the adopted log and of the log that it replaced, or
-     * empty if the log was not adopted.
+     * Returns the last term of the adopted log or of the log that it replaced, whichever is higher.
+     * Returns empty if the log was not adopted.
      */
     public static Optional<Term> lastTerm(LogMeta meta) {
         return Optional.ofNullable(meta.get(NAME))

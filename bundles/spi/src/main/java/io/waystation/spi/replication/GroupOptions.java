@@ -8,19 +8,20 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A group's replication options.
+ * A broker group's replication options.
  *
- * @param minInSync the minimum in-sync set for writes; at least 1
- * @param belowMinimum the behavior below that minimum
- * @param inSyncLagMs how long a slave may delay commits before it leaves the in-sync set; at least
- *     1
+ * @param minInSync the minimum number of in-sync replicas for writes; at least 1
+ * @param belowMinimum what the master does while fewer replicas are in sync
+ * @param inSyncLagMs how long a slave may delay commits before it is removed from the in-sync set;
+ *     at least 1
  */
 public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncLagMs) {
     public static final GroupOptions DEFAULT = new GroupOptions(2, BelowMinimum.REFUSE, 1000);
 
     /**
-     * The name of the option that selects which strategy's guarantee applies. It is used by a
-     * strategy that {@linkplain ReplicationStrategy#canActAs can act as} another one.
+     * The name of the group option that selects the replication strategy. A running strategy that
+     * {@linkplain ReplicationStrategy#canActAs can act as} another one reads this option to decide
+     * which durability guarantee to provide.
      */
     public static final String STRATEGY = "strategy";
 
@@ -56,9 +57,9 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
     }
 
     /**
-     * Returns these options with overrides.
+     * Returns a copy of these options with the given values overridden.
      *
-     * @param others overrides by name; unknown names are ignored
+     * @param others the new values by option name; unknown names are ignored
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if a value is invalid
      */
     public GroupOptions with(Map<String, String> others) {

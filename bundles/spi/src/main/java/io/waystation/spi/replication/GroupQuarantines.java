@@ -9,25 +9,30 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The broker's service for accessing this node's quarantine. The quarantine preserves log tails
- * that were truncated and whole stores that were replaced; the methods that read a tail also read a
- * store. Thread-safe; methods block on disk reads, and throw {@link
+ * The broker's service for accessing this node's quarantine. Each quarantine entry preserves either
+ * a log tail that was truncated or a whole store that was replaced. The methods work on both kinds
+ * of entry. Thread-safe; methods block on disk reads, and throw {@link
  * io.waystation.spi.WaystationException} ({@code ERROR}) for a corrupt or unreadable file.
  */
 @ProviderType
 public interface GroupQuarantines {
 
-    /** Returns the tails of all groups, sorted by name within each group, and then the stores. */
+    /**
+     * Returns all quarantine entries. The truncated log tails come first, sorted by name within
+     * each broker group, and the replaced stores follow.
+     */
     List<KeptTail> list();
 
-    /** Returns the group of a tail, or empty for an unknown id. */
+    /**
+     * Returns the broker group to which a quarantine entry belongs, or empty if the id is unknown.
+     */
     Optional<GroupName> group(String id);
 
     /**
-     * Reads a tail's messages in log order.
+     * Reads the messages of a quarantine entry in log order.
      *
-     * @param messages returns false to stop
-     * @return false for an unknown id
+     * @param messages receives each message, and returns false to stop reading
+     * @return false if the id is unknown
      */
     boolean read(String id, Predicate<KeptMessage> messages);
 
@@ -38,24 +43,24 @@ public interface GroupQuarantines {
     }
 
     /**
-     * Deletes a tail permanently.
+     * Permanently deletes a quarantine entry.
      *
-     * @return false for an unknown id
+     * @return false if the id is unknown
      */
     boolean remove(String id);
 
     /**
-     * Reads the JMS messages of a tail as encoded envelopes, like {@link #read}. Committed messages
-     * come first. Uncommitted sends follow, and have a {@code TRANSACTION} field. An envelope that
-     * has a {@code BODY_LENGTH} field is incomplete.
+     * Reads the JMS messages of a quarantine entry as encoded envelopes, in the same way as {@link
+     * #read}. Committed messages come first. Uncommitted sends follow, and have a {@code
+     * TRANSACTION} field. An envelope that has a {@code BODY_LENGTH} field is incomplete.
      */
     default boolean readJms(String id, Predicate<byte[]> envelopes) {
         return group(id).isPresent();
     }
 
     /**
-     * Returns an English description of any data that was skipped when a quarantine entry was read
-     * to its end; empty if nothing was skipped.
+     * Describes, in English, any data that was skipped while a quarantine entry was read to its
+     * end. Returns an empty string if nothing was skipped.
      */
     default String omission(String id) {
         return "";

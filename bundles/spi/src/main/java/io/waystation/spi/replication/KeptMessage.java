@@ -5,12 +5,12 @@ import io.waystation.spi.Term;
 import java.nio.ByteBuffer;
 
 /**
- * A quarantined message.
+ * A quarantined message: one that was preserved when a log was truncated or a store was replaced.
  *
- * @param term the term in which it was written
- * @param message in RocketMQ's stored format
- * @param dueMs the earliest time at which it can be republished, in epoch ms, or {@link #NEVER}. A
- *     half message is republished as a half message
+ * @param term the term in which the message was written
+ * @param message the message in RocketMQ's stored format
+ * @param dueMs the earliest time at which the message can be republished, in epoch ms, or {@link
+ *     #NEVER}. A half message is republished as a half message
  */
 public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) {
     /**

@@ -6,20 +6,23 @@ import io.waystation.spi.Term;
 import java.util.List;
 
 /**
- * An entry of the quarantine: a truncated log tail, or a whole store that was replaced or removed.
+ * An entry of the quarantine, which preserves a truncated log tail or a whole store that was
+ * replaced or removed.
  *
- * @param id unique on this node
- * @param term the term of its last frame
+ * @param id the entry's id, unique on this node
+ * @param term the term of the entry's last frame
  * @param cutBy the term of the master that caused the truncation
- * @param firstIndex its first frame
- * @param lastIndex its last frame
- * @param messages the message count, including scheduled and half messages; or {@link #UNKNOWN}
- * @param topics their topics, sorted
+ * @param firstIndex the index of the entry's first frame
+ * @param lastIndex the index of the entry's last frame
+ * @param messages the number of messages, including scheduled and half messages, or {@link
+ *     #UNKNOWN}
+ * @param topics the topics of those messages, sorted
  * @param keptAtMs the time of truncation, in epoch ms
- * @param bytes the size of its files
- * @param cause {@link #TRUNCATED} for a tail; for a store {@code rebuilt}, {@code damaged}, {@code
- *     reseeded}, {@code removed} or {@code left}
- * @param detail the reason, and why messages cannot be read, in English; may be empty
+ * @param bytes the size of the entry's files
+ * @param cause {@link #TRUNCATED} for a log tail. For a store, one of {@code rebuilt}, {@code
+ *     damaged}, {@code reseeded}, {@code removed} or {@code left}
+ * @param detail why the data was quarantined and, if its messages cannot be read, why not. It is in
+ *     English and may be empty
  */
 public record KeptTail(
         String id,

@@ -5,25 +5,29 @@ import io.waystation.spi.log.LogFrame;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Preserves frames that a replica is about to truncate. */
+/**
+ * Preserves the frames that a replica is about to truncate from its log, so that an operator can
+ * recover their messages.
+ */
 @ProviderType
 @FunctionalInterface
 public interface Quarantine {
 
     /**
-     * Stores a divergent tail atomically and durably. Blocks; call on the group's executor.
-     * Idempotent.
+     * Atomically and durably saves the end of a log that has diverged from the master's log.
+     * Idempotent. It blocks, and must be called on the group's executor.
      *
      * @param term the term of the master that causes the truncation
-     * @param tail consecutive frames up to the log end; may be iterated more than once
-     * @throws io.waystation.spi.WaystationException {@code RETRY} if there is no room; the log must
-     *     not be truncated then
+     * @param tail the consecutive frames to be truncated, up to the log end; may be iterated more
+     *     than once
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if there is no room for the
+     *     frames; the log must then not be truncated
      */
     void keep(Term term, Iterable<LogFrame> tail);
 
     /**
-     * Stores a tail like {@link #keep}, but raises no alarm. Use it for a tail that is proven to be
-     * neither committed nor acknowledged by any master.
+     * Saves frames that are about to be truncated, like {@link #keep}, but raises no alarm. Use it
+     * only if it is certain that no master has committed or acknowledged them.
      */
     default void keepUnacknowledged(Term term, Iterable<LogFrame> tail) {
         keep(term, tail);

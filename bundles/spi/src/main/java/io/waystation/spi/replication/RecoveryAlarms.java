@@ -15,7 +15,10 @@ public final class RecoveryAlarms {
 
     private RecoveryAlarms() {}
 
-    /** Returns the alarm for an election that timed out waiting for a replica. */
+    /**
+     * Returns the alarm for an election that went ahead without a replica, because the wait for
+     * that replica timed out.
+     */
     public static ReplicaAlarm electedWithout(NodeId missing) {
         return new ReplicaAlarm(
                 ELECTED_WITHOUT,

@@ -10,26 +10,30 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
- * One node's copy of one group, run by a strategy. Every method is called on the group's executor
- * ({@link ReplicaContext#executor}); none may throw anything but {@link
- * io.waystation.spi.WaystationException}.
+ * One node's replica of a broker group, implemented by a replication strategy. Every method is
+ * called on the group's executor ({@link ReplicaContext#executor}). Methods must not throw any
+ * exception other than {@link io.waystation.spi.WaystationException}.
  */
 @ConsumerType
 public interface Replica extends AutoCloseable {
 
     /**
-     * Starts replication. The store is open, and applied up to its applied index.
+     * Starts replication. When this is called, the store is open and reflects all frames up to its
+     * applied index.
      *
-     * @throws io.waystation.spi.WaystationException any category stops the group on this node, so
-     *     the replica must retry transient failures, such as a full disk, itself
+     * @throws io.waystation.spi.WaystationException if the replica cannot start. An exception of
+     *     any category stops the group on this node, so the replica itself must retry transient
+     *     failures such as a full disk
      */
     void start();
 
     /**
-     * Replicates a record at the next index. Called only while this replica is master in the term.
+     * Appends a record at the next log index and replicates it. Called only while this replica is
+     * the master of the given term.
      *
-     * @param term as passed to {@link ReplicaListener#onMaster}
-     * @param record starts at the log end; valid until this returns
+     * @param term the term that was passed to {@link ReplicaListener#onMaster}
+     * @param record the record, whose position is the current log end; valid only until this method
+     *     returns
      * @throws io.waystation.spi.WaystationException {@code RETRY} if nothing was appended; the
      *     client receives the exception's message and retries. Other categories stop the group on
      *     this node
@@ -37,8 +41,8 @@ public interface Replica extends AutoCloseable {
     void propose(Term term, BatchRecord record);
 
     /**
-     * Checks that a record proposed now would be accepted. The broker calls it on the master before
-     * it acknowledges a repeated send without writing it again.
+     * Checks that a record proposed now would be accepted. The master's broker calls this before it
+     * acknowledges a duplicate send, which it does not write to the log again.
      *
      * @throws io.waystation.spi.WaystationException {@code RETRY} if writes are refused
      */
@@ -51,7 +55,8 @@ public interface Replica extends AutoCloseable {
     void receive(NodeId from, ByteBuffer message);
 
     /**
-     * Reports a lost connection. Messages in flight on it are lost; none arrives after this call.
+     * Reports that the connection to a peer was lost. Messages that were in flight on that
+     * connection are lost, and none of them arrives after this call.
      */
     default void disconnected(NodeId peer) {
         // By default, lost connections are ignored.

@@ -9,14 +9,16 @@ import io.waystation.spi.log.MessageLog;
 import java.util.List;
 
 /**
- * The resources of a replica.
+ * The resources that the broker provides to a replication strategy for running one replica.
  *
- * @param members the configured members including this node, preferred master first
- * @param executor the group's executor, which owns its state; the replica may queue tasks on it
+ * @param members the group's configured members including this node, with the preferred master
+ *     first
+ * @param executor the executor to which the group's state is confined; the replica may queue tasks
+ *     on it
  * @param log the replica's log; the strategy is its only writer
  * @param forcesToDevice whether durable writes survive a power failure, not only a process crash
- * @param ports access to other nodes
- * @param listener the broker
+ * @param ports the services for communicating with other nodes
+ * @param listener the broker's callbacks for the replica's events
  */
 public record ReplicaContext(
         GroupName group,

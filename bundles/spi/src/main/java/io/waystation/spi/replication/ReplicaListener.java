@@ -35,8 +35,8 @@ public interface ReplicaListener {
     void onDoubt(String reason);
 
     /**
-     * Reports that this replica is master. Its entire log must be committed under this term and
-     * reported through {@link #onCommitted} first.
+     * Reports that this replica has become master. Before this call, its entire log must have been
+     * committed in this term and reported through {@link #onCommitted}.
      */
     void onMaster(Term term);
 
@@ -50,16 +50,16 @@ public interface ReplicaListener {
 
     /**
      * Returns whether the broker has processed all calls of {@link #onMaster} and {@link #onSlave}.
-     * Until it has, any record that it proposes belongs to this replica's previous period as
-     * master, even if the term is the same.
+     * While this is false, the broker still acts on an outdated role. Any record that it proposes
+     * then belongs to this replica's previous period as master, even if the term is the same.
      */
     boolean isMastershipKnown();
 
     /**
-     * Requests a rebuild of this slave, because the frames that it lacks no longer exist. The
-     * broker first downloads a snapshot. If the rebuild is then still needed, it quarantines
-     * unapplied frames, replaces the store and opens a replica with a new identity. Repeat the call
-     * while the condition persists.
+     * Requests that this slave be rebuilt from a snapshot, because the log frames that it needs to
+     * catch up no longer exist. The broker first downloads the snapshot. If the rebuild is then
+     * still needed, the broker quarantines the unapplied frames, replaces the store and opens a
+     * replica with a new identity. Repeat the call for as long as the slave cannot catch up.
      *
      * @param from the node that supplies the snapshot
      */

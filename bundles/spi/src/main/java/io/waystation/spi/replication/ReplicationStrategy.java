@@ -21,9 +21,10 @@ public interface ReplicationStrategy {
     }
 
     /**
-     * Returns whether this strategy's running replicas can provide the guarantee of the named
-     * strategy when {@link GroupOptions#STRATEGY} selects it. If they cannot, a change to that
-     * strategy hands the log over to its implementation.
+     * Returns whether this strategy's running replicas can also provide the durability guarantee of
+     * the named strategy, when the group option {@link GroupOptions#STRATEGY} selects it. If they
+     * cannot, switching the group to the named strategy hands the log over to that strategy's own
+     * implementation.
      */
     default boolean canActAs(String strategy) {
         return false;

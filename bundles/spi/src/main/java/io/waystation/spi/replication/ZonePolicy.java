@@ -29,7 +29,10 @@ public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, S
     /** Name of the group option for {@link #belowMinZones}. */
     public static final String BELOW_MIN_ZONES = "belowMinZones";
 
-    /** Prefix of the options {@code zone.NODE}, which the controller derives from the topology. */
+    /**
+     * The prefix of the group options {@code zone.NODE}, each of which gives the zone of one node.
+     * The controller derives them from the cluster topology.
+     */
     public static final String ZONE_PREFIX = "zone.";
 
     /** Kind of the alarm that a master raises while too few zones are in sync. */
@@ -57,7 +60,7 @@ public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, S
                 zones);
     }
 
-    /** Returns the options from which {@link #of} reads this policy. */
+    /** Returns this policy as group options, in the form that {@link #of} parses. */
     public Map<String, String> asMap() {
         Map<String, String> options = new TreeMap<>();
         options.put(MIN_ZONES, Integer.toString(minZones));
@@ -66,7 +69,7 @@ public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, S
         return options;
     }
 
-    /** Returns the zones of some nodes, sorted. */
+    /** Returns the zones of the given nodes, sorted. */
     public Set<String> zonesOf(Collection<NodeId> nodes) {
         return nodes.stream()
                 .map(zones::get)
@@ -74,7 +77,7 @@ public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, S
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns whether the replicas are in enough zones. */
+    /** Returns whether the given replicas span at least {@link #minZones} zones. */
     public boolean isMetBy(Collection<NodeId> replicas) {
         return minZones == 1 || zonesOf(replicas).size() >= minZones;
     }
@@ -84,12 +87,15 @@ public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, S
         return belowMinZones == BelowMinimum.REFUSE && !isMetBy(inSync);
     }
 
-    /** Returns the error text for a refused write. */
+    /**
+     * Returns the error message for a write that is refused because too few zones have an in-sync
+     * replica.
+     */
     public String refusal() {
         return "fewer than " + minZones + " zones have an in-sync replica (minZones)";
     }
 
-    /** Returns the alarm for too few zones in sync. */
+    /** Returns the alarm that a master raises while too few zones have an in-sync replica. */
     public ReplicaAlarm alarm() {
         String effect =
                 belowMinZones == BelowMinimum.REFUSE

@@ -5,12 +5,12 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 
 /**
- * The client endpoint of one replica.
+ * The address at which clients reach one replica of a broker group.
  *
  * @param cluster the cluster name that clients see
  * @param brokerId 0 for the master, positive for slaves
  * @param address {@code host:port} of the broker's RocketMQ port
- * @param term the term in which it has this role
+ * @param term the election term in which the replica has its role as master or slave
  */
 public record BrokerRoute(
         String cluster,

@@ -6,6 +6,9 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface ClientNetworks {
 
-    /** Returns the current networks. Called for each request; thread-safe and non-blocking. */
+    /**
+     * Returns the current mapping of client addresses to zones. Called for each request;
+     * thread-safe and non-blocking.
+     */
     ZoneNetworks now();
 }

@@ -16,7 +16,8 @@ public final class ClientZones {
     /**
      * Creates a zone resolver.
      *
-     * @param defaultZone the default zone
+     * @param defaultZone the zone of a client that declares none and whose address is not mapped to
+     *     one
      */
     public ClientZones(String defaultZone, ClientNetworks networks) {
         this.defaultZone = canonical(defaultZone);

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An IPv4 address that follows the master of a broker group. Immutable.
+ * A virtual IPv4 address that moves to whichever node is the master of a broker group. Immutable.
  *
- * @param host in dotted decimal notation
+ * @param host the address in dotted decimal notation
  */
 public record FloatingAddress(String host) {
-    /** Name of the group option. */
+    /** The name of the broker group option that sets the floating address. */
     public static final String OPTION = "floatingAddress";
 
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
@@ -33,7 +33,7 @@ public record FloatingAddress(String host) {
         return first != 0 && first != LOOPBACK && first < MULTICAST;
     }
 
-    /** Returns the address that a group's options name. */
+    /** Returns the floating address that is set in a broker group's options, if any. */
     public static Optional<FloatingAddress> of(Map<String, String> options) {
         return Optional.ofNullable(options.get(OPTION)).map(FloatingAddress::new);
     }

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The routes that brokers publish and name servers serve. Routes are soft state: the broker that
- * published one can publish it again. Updates with an older term are ignored. Thread-safe and
- * non-blocking.
+ * The registry of routes, which brokers publish and name servers serve to clients. Routes are soft
+ * state: if one is lost, its broker can publish it again. Updates with an older term are ignored.
+ * Thread-safe and non-blocking.
  */
 @ProviderType
 public interface RouteRegistry {
 
-    /** Publishes a new or changed replica of a group. */
+    /** Publishes the route of a new or changed replica of a broker group. */
     void publish(BrokerRoute route);
 
     /**
@@ -40,7 +40,10 @@ public interface RouteRegistry {
      */
     Collection<BrokerRoute> replicas(GroupName group);
 
-    /** Returns a topic's queues in each group that clients can reach, ordered by group name. */
+    /**
+     * Returns a topic's queue configuration in each broker group that clients can reach, ordered by
+     * group name.
+     */
     Map<GroupName, TopicRoute> queues(String topic);
 
     /**
@@ -50,15 +53,15 @@ public interface RouteRegistry {
     Set<String> localFirstTopics();
 
     /**
-     * Returns the {@linkplain TopicRoute#isAutomatic auto-created} topics of reachable groups by
-     * name, each with its queues in one such group. The map is immutable, and the same instance is
-     * returned until the topics change.
+     * Returns the {@linkplain TopicRoute#isAutomatic auto-created} topics of all reachable broker
+     * groups, by name. Each value is the topic's queue configuration in one of those groups. The
+     * map is immutable, and the same instance is returned until the topics change.
      */
     Map<String, TopicRoute> automaticTopics();
 
     /**
-     * Reports whether this node's site is isolated. Its name server then disconnects clients that
-     * request a route, so that they try another name server.
+     * Sets whether this node's site is isolated. While it is, the node's name server disconnects
+     * clients that request a route, so that they try another name server.
      */
     default void setIsolated(boolean isIsolated) {}
 }

@@ -56,10 +56,10 @@ public final class ZoneNetworks {
     }
 
     /**
-     * Parses a list of networks.
+     * Parses a list of networks and their zones. An address belongs to the network with the longest
+     * matching prefix, or to the first such network if there is a tie.
      *
-     * @param networks each as {@code zone@address/bits}; the longest matching prefix wins, then the
-     *     first
+     * @param networks the networks, each in the form {@code zone@address/bits}
      * @throws WaystationException ({@code ERROR}) if an entry is malformed
      */
     public static ZoneNetworks of(List<String> networks) {

@@ -34,10 +34,12 @@ public final class PluginSettings {
     }
 
     /**
-     * Validates a component's configuration. Call it from the component's constructor.
+     * Parses and validates the OSGi configuration of a plugin's component. Call it from the
+     * component's constructor.
      *
-     * @param declared all settings of the plugin
-     * @throws IllegalArgumentException naming every invalid value and unknown key
+     * @param declared all settings that the plugin declares
+     * @throws IllegalArgumentException if a value is invalid or a key is unknown; the message names
+     *     all of them
      */
     public static PluginSettings read(Map<String, ?> configuration, Setting... declared) {
         List<String> keys = Stream.of(declared).map(Setting::key).toList();
@@ -64,7 +66,10 @@ public final class PluginSettings {
         return new PluginSettings(values);
     }
 
-    /** Returns the NAME of {@code plugin.NAME.KEY}; empty for any other key. */
+    /**
+     * Returns the plugin name from a key of the form {@code plugin.NAME.KEY}, or empty for any
+     * other key.
+     */
     public static Optional<String> ownerOf(String key) {
         Matcher matcher = KEY.matcher(key);
         return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();

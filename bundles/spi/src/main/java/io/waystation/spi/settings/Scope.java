@@ -2,18 +2,24 @@ package io.waystation.spi.settings;
 
 /** The scope of a setting, which determines where its value is stored. */
 public enum Scope {
-    /** One node. Stored in {@code etc/waystation.properties} and applied at the next start. */
+    /**
+     * Applies to one node. The value is stored in {@code etc/waystation.properties} and takes
+     * effect at the next start.
+     */
     NODE,
     /**
-     * One broker group. Stored in the configuration document as {@code group.NAME.KEY} and applied
-     * immediately.
+     * Applies to one broker group. The value is stored in the cluster's configuration document as
+     * {@code group.NAME.KEY} and takes effect immediately.
      */
     GROUP,
-    /** The cluster's layout. Stored in the configuration document and applied immediately. */
+    /**
+     * Applies to the layout of the whole cluster. The value is stored in the cluster's
+     * configuration document and takes effect immediately.
+     */
     CLUSTER,
     /**
-     * The consoles of all nodes. Stored outside the configuration document, because that document's
-     * history must not contain secrets.
+     * Applies to the consoles of all nodes. The value is stored outside the cluster's configuration
+     * document, because that document's history must not contain secrets.
      */
     CONSOLE
 }

@@ -5,12 +5,12 @@ import java.util.Optional;
 
 /**
  * The declaration of a setting. Validation, error messages, the shipped settings file and the
- * reference are derived from it. Immutable.
+ * reference documentation are derived from it. Immutable.
  *
  * @param key the name by which users set it
- * @param defaultText the value that applies if it is not set; outside {@link Scope#NODE}, empty
- *     means that there is no default
- * @param description complete sentences that state the effect and any special values
+ * @param defaultText the value that applies if the setting is not set. In any scope other than
+ *     {@link Scope#NODE}, an empty string means that there is no default
+ * @param description complete sentences that state the setting's effect and any special values
  */
 public record Setting(
         Scope scope, String key, ValueType type, String defaultText, String description) {
@@ -42,7 +42,10 @@ public record Setting(
         return perGroup(option, type);
     }
 
-    /** Declares an overriding broker-group option that accepts fewer values than this setting. */
+    /**
+     * Declares the broker-group option that overrides this node setting, with a value type that
+     * accepts fewer values than this setting's type.
+     */
     public Setting perGroup(String option, ValueType narrower) {
         return group(option, narrower, description + " Overrides " + key + ".");
     }
@@ -61,9 +64,10 @@ public record Setting(
     }
 
     /**
-     * Returns this setting's value in a component's configuration, or the default.
+     * Returns this setting's value from a component's OSGi configuration, or the default if it is
+     * not set.
      *
-     * @throws IllegalArgumentException as {@link #parse}
+     * @throws IllegalArgumentException if the value is invalid, as in {@link #parse}
      */
     public Object valueIn(Map<String, ?> configuration) {
         Object value = configuration.get(key);
@@ -96,8 +100,9 @@ public record Setting(
     }
 
     private String invalid(String text) {
-        // Also hide a value that contains "secret": the line of a secret setting may have been
-        // joined to this one by accident.
+        // Omit the value from the error message if the setting is secret or if the text contains
+        // "secret". In the latter case, the line of a secret setting may have been joined to this
+        // setting's line by accident.
         boolean hide = type.isSecret() || text.contains("secret");
         return key + " must be " + type.range() + (hide ? "" : ", not '" + text + "'");
     }

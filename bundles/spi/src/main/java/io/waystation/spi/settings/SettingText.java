@@ -35,7 +35,10 @@ public final class SettingText {
         return parts;
     }
 
-    /** Returns the text after {@code name@}; throws if the name is missing or invalid. */
+    /**
+     * Returns the part after the at sign in an entry of the form {@code name@value}. Throws if the
+     * name is missing or invalid.
+     */
     static String afterName(String part) {
         int at = part.indexOf('@');
         new ValueType.Name().parse(part.substring(0, Math.max(at, 0)));

@@ -21,7 +21,10 @@ public interface ValueType {
      */
     Object parse(String text);
 
-    /** Describes the valid values, as a phrase that follows "must be". */
+    /**
+     * Returns a description of the valid values for error messages, as a phrase that can follow
+     * "must be".
+     */
     String range();
 
     /** Returns whether error messages must omit the value. */
@@ -311,7 +314,7 @@ public interface ValueType {
         }
     }
 
-    /** A shared secret; never shown in a message. */
+    /** A shared secret, whose value never appears in an error message. */
     record Secret() implements ValueType {
         private static final Pattern SECRET = Pattern.compile("[\\x21-\\x7e]{16,200}");
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The operations of a disaster-recovery link, as an OSGi service for the console and the HTTP API.
- * They work on any node of either site and block until they are done. Repeating a completed
- * switchover or failover changes nothing.
+ * The operations of the disaster-recovery link between two sites, provided as an OSGi service for
+ * the console and the HTTP API. They work on any node of either site and block until they are done.
+ * Repeating a completed switchover or failover changes nothing.
  */
 @ConsumerType
 public interface DisasterRecovery {
@@ -25,12 +25,13 @@ public interface DisasterRecovery {
     }
 
     /**
-     * The state of the link for one group.
+     * The state of the disaster-recovery link for one broker group.
      *
      * @param state {@code unlinked}, {@code mirroring}, {@code seeding}, {@code disconnected} or
      *     {@code blocked}
-     * @param lag while disconnected, as of the last contact
-     * @param detail what needs attention; empty if nothing does
+     * @param lag the mirror's replication lag. While the sites are disconnected, it is the lag at
+     *     their last contact
+     * @param detail what needs an operator's attention; empty if nothing does
      */
     record LinkState(
             GroupName group,
@@ -44,9 +45,10 @@ public interface DisasterRecovery {
     /**
      * The result of a switchover or failover.
      *
-     * @param changed false if the site was already the primary
+     * @param changed false if the target site was already the primary
      * @param position the position up to which the new primary has the old primary's log
-     * @param digests the digest of each site, as compared before a switchover; otherwise empty
+     * @param digests each site's digest of its data, as compared before a switchover; otherwise
+     *     empty
      */
     record Transition(
             GroupName group,
@@ -59,8 +61,8 @@ public interface DisasterRecovery {
     /**
      * A node of either site, or the witness that arbitrates between the sites.
      *
-     * @param node its id; empty if it has never responded
-     * @param masterOf the groups whose master it is within its site
+     * @param node the node's id; empty if the node has never responded
+     * @param masterOf the broker groups for which this node is the master within its site
      */
     record SiteNode(
             String site,
@@ -81,32 +83,48 @@ public interface DisasterRecovery {
     record FailoverPreview(
             GroupName group, String site, long position, long lostMessages, String detail) {}
 
-    /** Returns the state of every known group, ordered by name. */
+    /**
+     * Returns the state of the disaster-recovery link for every known broker group, ordered by
+     * group name.
+     */
     List<LinkState> status();
 
-    /** Returns the state as of the latest poll. Does not block. */
+    /**
+     * Returns the state of the disaster-recovery link for every broker group, as of the latest
+     * poll. Does not block.
+     */
     List<LinkState> lastStatus();
 
-    /** Returns all configured nodes as of the latest poll. Does not block. */
+    /**
+     * Returns the configured nodes of both sites, with their state as of the latest poll. Does not
+     * block.
+     */
     List<SiteNode> nodes();
 
-    /** Moves the primary role to a site without loss. Both sites must be reachable. */
+    /**
+     * Moves a broker group's primary role to the given site without losing data. Both sites must be
+     * reachable.
+     */
     Transition switchover(GroupName group, String site);
 
-    /** Describes a {@link #failover} as of the latest poll. Does not block. */
+    /**
+     * Returns the expected outcome of a {@link #failover}, based on the latest poll of the sites.
+     * Does not block.
+     */
     default FailoverPreview previewFailover(GroupName group, String site) {
         return new FailoverPreview(group, site, -1, -1, "The link cannot estimate the loss.");
     }
 
     /**
-     * Makes the copy at a site the primary, and returns once it accepts writes. By calling this
-     * method, the caller confirms that the other site no longer accepts writes.
+     * Promotes the given site to primary of a broker group, and returns once that site accepts
+     * writes. By calling this method, the caller confirms that the other site no longer accepts
+     * writes.
      */
     Transition failover(GroupName group, String site);
 
     /**
-     * Starts replacing the copy at a site with a snapshot of the other site. If neither site
-     * accepts writes, the other site is first promoted to primary.
+     * Starts replacing the given site's copy of a broker group with a snapshot from the other site.
+     * If neither site accepts writes, the other site is first promoted to primary.
      */
     void reseed(GroupName group, String site);
 }

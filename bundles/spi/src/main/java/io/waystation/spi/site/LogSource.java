@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Reads the committed log of a replica. Methods may block on the disk. */
 @ProviderType
 public interface LogSource {
-    /** How a mirror's log relates to this one. */
+    /** How the log of a mirror site relates to this replica's log. */
     enum Match {
         /** The mirror's log is a prefix of this log. */
         PREFIX,
@@ -23,17 +23,17 @@ public interface LogSource {
     }
 
     /**
-     * The result of a read.
+     * The result of reading log records for a mirror site.
      *
-     * @param records consecutive records; empty unless the match is {@code PREFIX}
+     * @param records consecutive records; empty unless {@code match} is {@code PREFIX}
      */
     record Read(Match match, List<BatchRecord> records) {}
 
     /**
-     * A summary that is equal on replicas that have applied the same records.
+     * A digest of a replica's data. It is equal on replicas that have applied the same records.
      *
-     * @param position end of the applied log
-     * @param queues number of queues of all topics
+     * @param position the log position up to which records have been applied
+     * @param queues the number of queues of all topics
      * @param offsets SHA-256 of the next offset of every queue, in hexadecimal
      * @param state SHA-256 of topics, consumer offsets and all other state, in hexadecimal
      */
@@ -47,7 +47,7 @@ public interface LogSource {
      */
     Read read(LogPoint after, int bytesMax, long waitMs);
 
-    /** Returns the lineage of the committed log. Does not block. */
+    /** Returns the lineage (history of epochs) of the committed log. Does not block. */
     default Lineage lineage() {
         throw new UnsupportedOperationException("lineage");
     }
@@ -60,7 +60,10 @@ public interface LogSource {
         return Optional.empty();
     }
 
-    /** Computes the digest; fails with {@code RETRY} if the log grows meanwhile. */
+    /**
+     * Computes the digest of this replica's data. Fails with {@code RETRY} if the log grows during
+     * the computation.
+     */
     Digest digest();
 
     /**
@@ -72,6 +75,6 @@ public interface LogSource {
     /** Writes a snapshot of the store, replacing the previous one, and returns its directory. */
     Path createSnapshot();
 
-    /** Deletes the snapshot if there is one. */
+    /** Deletes the snapshot that {@link #createSnapshot} wrote, if there is one. */
     void deleteSnapshot();
 }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
  */
 @ProviderType
 public interface MirrorSeed {
-    /** The steps of a replacement, in order. */
+    /** The phases of replacing a replica's data with a snapshot, in order. */
     enum Phase {
         /** There is no complete snapshot. */
         NONE,
@@ -25,13 +25,13 @@ public interface MirrorSeed {
     }
 
     /**
-     * The progress of the latest replacement.
+     * The progress of the most recent replacement of this replica's data with a snapshot.
      *
-     * @param snapshotId as given to {@link #stage}
+     * @param snapshotId the id that was passed to {@link #stage}
      */
     record Progress(Phase phase, long snapshotId) {}
 
-    /** Returns the current progress. Does not block. */
+    /** Returns how far the replacement of this replica's data has progressed. Does not block. */
     Progress progress();
 
     /** Returns the directory that receives the files of the snapshot. */
@@ -40,7 +40,7 @@ public interface MirrorSeed {
     /** Quarantines the records that only this site has, and empties {@link #directory}. */
     void begin();
 
-    /** Declares the files complete, and fsyncs them. */
+    /** Marks the snapshot files in {@link #directory} as complete, and fsyncs them. */
     void stage(long snapshotId);
 
     /** Deletes an incomplete or staged snapshot, because the replica has been promoted instead. */
@@ -49,6 +49,9 @@ public interface MirrorSeed {
     /** Closes the replica. Call it once all replicas of the site have staged the snapshot. */
     void retire();
 
-    /** Reopens the replica on the snapshot. Call it once all replicas of the site have retired. */
+    /**
+     * Reopens the replica with the snapshot as its data. Call it once {@link #retire} has closed
+     * all replicas of the site.
+     */
     void install();
 }

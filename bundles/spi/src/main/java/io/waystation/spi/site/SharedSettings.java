@@ -21,12 +21,13 @@ public interface SharedSettings {
         }
     }
 
-    /** Returns this site's sections. */
+    /** Returns this site's copy of the shared settings, as a list of sections. */
     List<Section> export();
 
     /**
-     * Assigns a new version to each locally changed section, and adopts the other site's newer
-     * sections. One node of each site calls it periodically.
+     * Merges the other site's shared settings into this site's. Each locally changed section gets a
+     * new version, and the other site's newer sections are adopted. One node of each site calls
+     * this periodically.
      *
      * @param remote the other site's sections; empty while that site is unreachable
      * @param isPrimary whether this site's values take precedence when the sites first exchange

@@ -8,18 +8,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Controls a replica's permission to write. No method blocks. Methods that return a future work
- * only on the master of a site, and complete when their records are committed there. After a
- * failure the records may still commit: check {@link SiteGroup#status}.
+ * Controls whether a replica may accept writes under disaster recovery between two sites. No method
+ * blocks. Methods that return a future work only on the master of a site, and the future completes
+ * when the records that they write are committed at that site. If the future fails, the records may
+ * still commit, so check {@link SiteGroup#status}.
  */
 @ProviderType
 public interface SiteAuthority {
     /**
-     * Limits how long and how much a primary site may write in one {@link SiteEpoch}.
+     * A write permit, which limits how long and how much a primary site may write in one {@link
+     * SiteEpoch}.
      *
-     * @param epoch the number of the epoch
-     * @param untilNs the end of the site lease on the node's monotonic clock; ignored if no witness
-     *     is configured
+     * @param epoch the number of the site epoch to which the permit applies
+     * @param untilNs the time at which the site's lease expires, on the node's monotonic clock;
+     *     ignored if no witness is configured to arbitrate between the sites
      * @param bytesLimit the highest {@link LogPoint#bytes} that the log may reach
      * @param throttledBytes writes are throttled once the log is within this many bytes of the
      *     limit
@@ -32,11 +34,15 @@ public interface SiteAuthority {
     }
 
     /**
-     * The parameters of an epoch that a site starts without the consent of the other site.
+     * The parameters of a promotion, in which a site starts a new {@link SiteEpoch} as primary
+     * without the consent of the other site.
      *
-     * @param epoch the number of this site's current epoch; the promotion fails in any other
-     * @param logId the id to give the log; used only if it has never been linked
-     * @param nextEpoch the number of the new epoch, above any that either site may have used
+     * @param epoch the expected number of this site's current epoch; the promotion fails if the
+     *     site is in a different epoch
+     * @param logId the id to give the log; used only if the log has never been linked to another
+     *     site
+     * @param nextEpoch the number of the new epoch, which must be higher than any that either site
+     *     may have used
      * @param knownPosition the last known end of the other site's log; 0 if it is unknown
      */
     record Promotion(int epoch, long logId, int nextEpoch, long knownPosition) {}
@@ -77,7 +83,7 @@ public interface SiteAuthority {
      */
     CompletableFuture<LogPoint> pause(long durationMs);
 
-    /** Ends a pause early. */
+    /** Accepts writes again before the duration that was passed to {@link #pause} has elapsed. */
     void resume();
 
     /**
@@ -91,25 +97,27 @@ public interface SiteAuthority {
     CompletableFuture<LogPoint> assign(String primary, LogPoint end);
 
     /**
-     * On a mirror, appends the primary's records unchanged. Calls may be pipelined.
+     * Appends the primary site's records, unchanged, to the log of this mirror site. Calls may be
+     * pipelined.
      *
-     * @param after end of the preceding record
-     * @param records not empty; must not be modified afterwards
+     * @param after the end of the record that precedes the given ones
+     * @param records the records to append, at least one; they must not be modified afterwards
      */
     CompletableFuture<LogPoint> append(LogPoint after, List<BatchRecord> records);
 
     /**
-     * Makes a mirror the primary without the consent of the other site. The log continues after a
-     * gap, so that no position or offset of the lost site is used again.
+     * Promotes this mirror site to primary without the consent of the other site. The log continues
+     * after a gap, so that no position or offset of the lost site is used again.
      *
-     * @param epoch number of the epoch that ends; the call fails in any other
+     * @param epoch the expected number of the current site epoch; the call fails if the site is in
+     *     a different epoch
      */
     CompletableFuture<LogPoint> promote(int epoch);
 
     /**
-     * Makes this site the primary, whatever its role. The caller must ensure that the other site
-     * cannot write. The log skips one fixed-size range of positions for each epoch after its
-     * current one, up to and including the new one. Nothing is skipped if an empty log starts its
+     * Promotes this site to primary, whatever its current role. The caller must ensure that the
+     * other site cannot write. The log skips ahead by a fixed number of positions for each step
+     * from its current epoch number to the new one. Nothing is skipped if an empty log starts its
      * first epoch.
      */
     default CompletableFuture<LogPoint> promote(Promotion promotion) {
@@ -121,9 +129,10 @@ public interface SiteAuthority {
      * a snapshot. If this site is a primary, it must be paused.
      *
      * @param primary the epoch of the other site
-     * @param divergence the position from which records are quarantined, or -1 if it is unknown. If
-     *     it is unknown, or if the snapshot lacks the records before it, the whole store is
-     *     preserved when it is replaced
+     * @param divergence the log position at which the two sites' logs diverge, or -1 if it is
+     *     unknown. Records from this position on are quarantined. If the position is unknown, or if
+     *     the snapshot lacks the records before it, the whole store is preserved when it is
+     *     replaced
      */
     CompletableFuture<LogPoint> invalidate(SiteEpoch primary, long divergence);
 }

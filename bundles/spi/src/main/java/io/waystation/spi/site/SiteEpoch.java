@@ -19,10 +19,10 @@ public record SiteEpoch(
         long position,
         long forkPosition,
         long parentPosition) {
-    /** The epoch of a log that has never been linked. */
+    /** The placeholder epoch of a log that has never been linked to another site. */
     public static final SiteEpoch NONE = new SiteEpoch(0, 0, "", -1, 0, -1);
 
-    /** Returns whether the log belongs to a pair of sites. */
+    /** Returns whether the log is linked to another site for disaster recovery. */
     public boolean isLinked() {
         return number > 0;
     }

@@ -18,10 +18,16 @@ public interface SiteGroup {
     /** Returns the name of the group, which is the same at both sites. */
     GroupName name();
 
-    /** Returns the nodes of this site that had a replica when this one was opened. */
+    /**
+     * Returns the nodes of this site that hosted a replica of the group when this replica was
+     * opened.
+     */
     List<NodeId> members();
 
-    /** Returns the current state, or nothing while the replica is closed. Does not block. */
+    /**
+     * Returns this replica's disaster-recovery status, or empty while the replica is closed. Does
+     * not block.
+     */
     Optional<SiteStatus> status();
 
     /** Returns read access to the committed log. */

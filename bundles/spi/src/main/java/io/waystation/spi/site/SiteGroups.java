@@ -11,8 +11,8 @@ import java.util.List;
 @ProviderType
 public interface SiteGroups {
     /**
-     * Returns the current replicas. A replica is represented by the same object until it is
-     * removed.
+     * Returns the replicas that this node currently hosts. A replica is represented by the same
+     * object until it is removed.
      */
     List<SiteGroup> list();
 }

@@ -1,15 +1,18 @@
 package io.waystation.spi.site;
 
-/** The role of a site in one group. */
+/** The disaster-recovery role of a site for one broker group. */
 public enum SiteRole {
-    /** Accepts writes; the group has not been linked to another site. */
+    /** The site accepts writes, and the group has not been linked to another site. */
     UNLINKED,
-    /** Accepts writes. */
+    /** The site is the primary of two linked sites and accepts writes. */
     PRIMARY,
     /** The site was the primary, and has detected that the other site has a later epoch. */
     FENCED,
-    /** Accepts only the primary's records. */
+    /** The site accepts only the records that it replicates from the primary site. */
     MIRROR,
-    /** Cannot follow the primary and waits for a snapshot. Only an operator can promote it. */
+    /**
+     * The site cannot replicate from the primary and waits for a snapshot to replace its data. Only
+     * an operator can promote it.
+     */
     STALE
 }

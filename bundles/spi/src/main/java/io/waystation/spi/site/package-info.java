@@ -1,10 +1,11 @@
 /**
  * Disaster recovery between two sites. The broker provides {@link
- * io.waystation.spi.site.SiteGroups} and enforces which site may write. A link plugin transports
- * records, runs the procedures and provides {@link io.waystation.spi.site.DisasterRecovery}.
+ * io.waystation.spi.site.SiteGroups} and enforces which site may write. A plugin replicates records
+ * between the sites, runs switchovers and failovers, and provides {@link
+ * io.waystation.spi.site.DisasterRecovery}.
  *
- * <p>All interfaces are thread-safe. Failures are {@link io.waystation.spi.WaystationException}s,
- * thrown or carried by the returned future.
+ * <p>All interfaces are thread-safe. A failure is a {@link io.waystation.spi.WaystationException},
+ * which is either thrown or reported through the returned future.
  */
 @Export
 @Version("0.1.0")

@@ -7,15 +7,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The status of one replica of a broker group. Text that is not reported is empty. Immutable.
+ * The status of one replica of a broker group. A text field that the replica does not report is
+ * empty. Immutable.
  *
- * @param role in lower case, such as {@code master} or {@code slave}
- * @param master the node that this replica knows as the master
- * @param committed a log position; -1 if it is not reported
- * @param appended a log position; -1 if it is not reported
- * @param gapBytes positions before {@code appended} that hold no data
- * @param clients empty unless requested
- * @param zoneCounts empty unless requested
+ * @param role the replica's role in lower case, such as {@code master} or {@code slave}
+ * @param master the group's master, according to this replica
+ * @param committed the log position up to which records are committed; -1 if it is not reported
+ * @param appended the log position up to which records have been appended; -1 if it is not reported
+ * @param gapBytes the number of log positions before {@code appended} that lie in gaps and hold no
+ *     data
+ * @param clients the clients that have recently sent a heartbeat; empty unless they were requested
+ * @param zoneCounts the message counts per topic and zone; empty unless they were requested
  */
 public record BrokerStatus(
         String node,
@@ -44,7 +46,10 @@ public record BrokerStatus(
      */
     public record Client(String id, String address, String accessKey, String refusal) {}
 
-    /** The messages of a topic that the clients of a zone wrote and read in the last hour. */
+    /**
+     * The numbers of messages that the clients of one zone wrote to and read from a topic in the
+     * last hour.
+     */
     public record ZoneCount(String topic, String zone, long written, long read) {}
 
     public BrokerStatus {

@@ -3,17 +3,17 @@ package io.waystation.spi.status;
 /**
  * The measurements in a replica's status. A value that the replica does not report is 0.
  *
- * @param inPerSecond messages stored per second
- * @param outPerSecond messages delivered per second
+ * @param inPerSecond the number of messages stored per second
+ * @param outPerSecond the number of messages delivered per second
  * @param storedTotal the total number of messages stored (RocketMQ's {@code putMessageTimesTotal}),
  *     which the cluster status shows
- * @param diskRatio used share of the disk, 0 to 1
- * @param heapRatio used share of the heap, 0 to 1
- * @param latencyMs recent send latency
- * @param inTotal messages acknowledged
- * @param outTotal messages delivered
- * @param sendQueueBytes the size of the sends that are waiting to be written
- * @param latencyHistogram the encoded send latencies; empty if they are not reported
+ * @param diskRatio the fraction of the disk that is used, from 0 to 1
+ * @param heapRatio the fraction of the heap that is used, from 0 to 1
+ * @param latencyMs the recent send latency
+ * @param inTotal the total number of messages acknowledged to producers
+ * @param outTotal the total number of messages delivered to consumers
+ * @param sendQueueBytes the size of the send requests that are waiting to be written
+ * @param latencyHistogram the encoded histogram of send latencies; empty if it is not reported
  */
 public record ReplicaStatistics(
         double inPerSecond,

@@ -10,10 +10,10 @@ import java.util.List;
 public interface BackupArchive {
 
     /**
-     * Returns the backup in a directory, or those in its subdirectories.
+     * Returns the backup in the given directory, or the backups in its subdirectories.
      *
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if there is none, or one is
-     *     incomplete
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if there is no backup, or if a
+     *     backup is incomplete
      */
     List<StoredBackup> in(Path directory);
 

@@ -25,7 +25,8 @@ public interface BackupSets {
     /**
      * Marks the backup as complete, and records the checksums of its groups and settings.
      *
-     * @param warnings what the backup may lack; repeated whenever it is verified or restored
+     * @param warnings descriptions of data that the backup may lack. They are shown again whenever
+     *     the backup is verified or restored
      */
     void complete(Path directory, List<String> warnings);
 

@@ -29,22 +29,24 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * The users and settings in a backup. They contain secrets. Immutable.
  *
- * <p>The file starts with a version (int8, 1), whether it has a passphrase (int8), a salt (16
- * bytes) and a nonce (12 bytes). A properties text follows, in AES-GCM under a PBKDF2 key. Without
- * a passphrase the key is public, and only protects against damage.
+ * <p>The file starts with a version (int8, 1), a flag for whether it has a passphrase (int8), a
+ * salt (16 bytes) and a nonce (12 bytes). The rest is text in Java properties format, encrypted
+ * with AES-GCM under a key derived with PBKDF2. Without a passphrase anyone can derive the key, so
+ * the encryption only detects corruption.
  *
  * @param values accounts, API tokens, client users and console settings
- * @param configuration the configuration document, without the keys that name nodes other than the
- *     members of groups
+ * @param configuration the cluster's configuration document. Keys that name nodes are omitted,
+ *     except those that list the members of broker groups
  * @param nodeSettings the text of the node's settings file
  */
 public record BackupSettings(
         Map<String, String> values, Map<String, String> configuration, String nodeSettings) {
-    /** The file's name in a backup directory. */
+    /** The name of the file that holds the users and settings in a backup directory. */
     public static final String IN_BACKUP = "settings.bin";
 
     /**
-     * The file's name in the data directory of a restored node, until the cluster has imported it.
+     * The name of the file that holds the restored users and settings in a node's data directory,
+     * until the cluster has imported them.
      */
     public static final String PENDING = "restored-settings";
 
@@ -65,7 +67,7 @@ public record BackupSettings(
         configuration = Map.copyOf(configuration);
     }
 
-    /** Returns the first line of a file, which must not be blank. */
+    /** Reads a passphrase from the first line of a file. The line must not be blank. */
     public static String readPassphrase(Path file) throws IOException {
         String line =
                 Files.readString(file)
@@ -78,7 +80,10 @@ public record BackupSettings(
         return line;
     }
 
-    /** Durably writes a file that only its owner can read. The passphrase may be empty. */
+    /**
+     * Encrypts these settings and durably writes them to a file that only its owner can read. The
+     * passphrase may be empty.
+     */
     public void write(Path file, String passphrase) throws IOException {
         Properties all = new Properties();
         values.forEach((key, value) -> all.setProperty(VALUE + key, value));
@@ -107,12 +112,15 @@ public record BackupSettings(
         }
     }
 
-    /** Returns whether reading a file requires a passphrase. */
+    /** Returns whether a backup's settings file is protected by a passphrase. */
     public static boolean hasPassphrase(Path file) throws IOException {
         return bytes(file)[1] == 1;
     }
 
-    /** Reads a file; fails with {@code ERROR} if it is damaged or the passphrase is wrong. */
+    /**
+     * Reads and decrypts a backup's settings file. Fails with {@code ERROR} if the file is corrupt
+     * or the passphrase is wrong.
+     */
     public static BackupSettings read(Path file, String passphrase) throws IOException {
         byte[] bytes = bytes(file);
         boolean hasPassphrase = bytes[1] == 1;

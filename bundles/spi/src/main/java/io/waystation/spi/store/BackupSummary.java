@@ -1,10 +1,10 @@
 package io.waystation.spi.store;
 
 /**
- * The content of a backup.
+ * The extent and size of a backup.
  *
- * @param position the exclusive end position in the log
- * @param files the file count
- * @param bytes their total size
+ * @param position the log position at which the backup ends, exclusive
+ * @param files the number of files in the backup
+ * @param bytes the total size of those files
  */
 public record BackupSummary(long position, int files, long bytes) {}

@@ -17,10 +17,12 @@ public interface GroupBackups {
     Map<GroupName, String> strategies();
 
     /**
-     * Backs up one of the groups in {@link #strategies}, as {@link GroupStore#backup} describes.
+     * Backs up a broker group that this node hosts, as described for {@link GroupStore#backup}.
+     * {@link #strategies} lists these groups.
      *
-     * @throws io.waystation.spi.WaystationException also ({@code RETRY}) while the group is not
-     *     open
+     * @throws io.waystation.spi.WaystationException {@code RETRY} if the group is not open on this
+     *     node; {@code ERROR} if the replica cannot be backed up, or if the directory is not empty,
+     *     is full or is not writable
      */
     BackupSummary backup(GroupName group, Path directory, BackupProgress progress);
 

@@ -31,30 +31,32 @@ public interface GroupStore extends AutoCloseable {
     long appliedIndex();
 
     /**
-     * Applies a committed frame: indexes its messages and changes the state, atomically for readers
-     * and across crashes. Frames without a record are applied too, so that indexes have no gaps.
+     * Applies a committed frame by indexing its messages and updating the state table. The update
+     * is atomic, both for readers and across crashes. Frames without a record must be applied too,
+     * so that the applied frame indexes have no gaps.
      *
-     * @param index {@code appliedIndex + 1}
-     * @param record null for a frame without one
-     * @param changes not retained after this returns. Keys that begin with 0 are reserved
+     * @param index the frame's index, which must be {@code appliedIndex + 1}
+     * @param record the frame's batch record, or null if it has none
+     * @param changes the changes to the state table, which are not retained after this returns.
+     *     Keys that begin with a zero byte are reserved
      * @throws WaystationException {@code FATAL} if the store can no longer be written
      */
     void apply(long index, @Nullable BatchRecord record, StateChanges changes);
 
     /**
-     * Returns a queue's index, creating it on first use. The instance is stable while the store is
-     * open.
+     * Returns the message index of a queue, creating it on first use. The same instance is returned
+     * for as long as the store is open.
      */
     QueueIndex queue(long queue);
 
-    /** Returns lookups by position, key and time. */
+    /** Returns the interface for looking up messages by log position, key and time. */
     MessageFinder finder();
 
     StateTable state();
 
     /**
-     * Makes everything before a position unreadable and eligible for deletion. The trim becomes
-     * durable together with the frames that are applied next.
+     * Trims the log, so that all records before the given position become unreadable and eligible
+     * for deletion. The trim becomes durable together with the frames that are applied next.
      */
     void trim(long position);
 
@@ -104,16 +106,18 @@ public interface GroupStore extends AutoCloseable {
     }
 
     /**
-     * Returns the damage that any operation has found. It is remembered across restarts, until a
-     * complete {@linkplain #scrub scrub} finds none. Does not block.
+     * Returns the corruption that any operation has found in this store. The finding persists
+     * across restarts, until a complete {@linkplain #scrub scrub} finds no corruption. Does not
+     * block.
      */
     default Optional<StoreDamage> damage() {
         return Optional.empty();
     }
 
     /**
-     * Makes running and future snapshots, backups and scrubs fail with {@code RETRY} instead of
-     * verifying more data, so that closing need not wait for them. Does not block.
+     * Cancels checksum verification, so that closing the store need not wait for it. Running and
+     * future snapshots, backups and scrubs fail with {@code RETRY} instead of verifying more data.
+     * Does not block.
      */
     default void cancelVerification() {
         // The default store verifies nothing, so there is nothing to cancel.

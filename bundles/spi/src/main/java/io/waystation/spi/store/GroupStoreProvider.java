@@ -21,8 +21,9 @@ public interface GroupStoreProvider {
     GroupStore open(GroupName group, Path directory);
 
     /**
-     * Opens a store whose log fsyncs before it reports an append as durable, whatever the node's
-     * flush setting is. A provider with a weaker flush mode must override this.
+     * Opens a store whose log fsyncs before it reports an append as durable, regardless of the
+     * node's flush setting. A provider must override this method if {@link #open} can return a
+     * store that does not fsync.
      */
     default GroupStore openWithFsync(GroupName group, Path directory) {
         return open(group, directory);

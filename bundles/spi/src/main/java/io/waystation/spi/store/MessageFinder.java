@@ -11,9 +11,10 @@ import java.util.function.LongPredicate;
 public interface MessageFinder {
 
     /**
-     * Reads the message whose entry starts at a position.
+     * Reads the message whose entry starts at the given log position.
      *
-     * @return false if there is none, or it is not applied or already trimmed
+     * @return false if no message starts there, or if it has not been applied yet or has already
+     *     been trimmed
      */
     boolean at(long position, MessageSink sink);
 
@@ -27,10 +28,10 @@ public interface MessageFinder {
     boolean entryAt(long position, int kind, Consumer<ByteBuffer> body);
 
     /**
-     * Visits the positions of messages with a key hash, newest first. The caller must filter hash
-     * collisions.
+     * Visits the log positions of the messages that have the given key hash, newest first. The
+     * caller must filter out hash collisions.
      *
-     * @param position returns false to stop
+     * @param position receives each log position, and returns false to stop the search
      */
     void byKey(long keyHash, long fromMs, long toMs, LongPredicate position);
 

@@ -13,8 +13,10 @@ public interface MessageSink {
      * Receives one message.
      *
      * @param offset the message's offset in its queue
-     * @param message the stored message, checksum verified; valid only during the call
-     * @return false to skip the message, so that it does not count towards the limits
+     * @param message the stored message, whose checksum has been verified; valid only during the
+     *     call
+     * @return false to skip the message, so that it does not count towards the read's message and
+     *     byte limits
      */
     boolean accept(long offset, ByteBuffer message);
 }

@@ -6,8 +6,8 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.function.IntPredicate;
 
 /**
- * The applied messages of one queue. Thread-safe. Offsets are dense, except for gaps after an
- * unclean election or site failover.
+ * The index of the messages in one queue that have been applied to the store. Thread-safe. Offsets
+ * are consecutive, except for gaps after an unclean election or site failover.
  */
 @ProviderType
 public interface QueueIndex {
@@ -26,10 +26,10 @@ public interface QueueIndex {
     boolean isInMemory(long offset);
 
     /**
-     * Reads messages starting at an offset.
+     * Reads the queue's messages, starting at an offset.
      *
-     * @param tags filters by tag hash before a message is read
-     * @return the progress of the read
+     * @param tags a filter on the tag hash, which is applied before a message is read
+     * @return the number of accepted messages and the offset at which the next read continues
      */
     QueueRead read(long offset, Limits limits, IntPredicate tags, MessageSink sink);
 
@@ -92,33 +92,38 @@ public interface QueueIndex {
         return count;
     }
 
-    /** Returns the previous offset, skipping a gap. */
+    /**
+     * Returns the offset before the given one. If that offset lies in a gap, returns the last
+     * offset before the gap.
+     */
     default long before(long offset) {
         Hole gap = holeFrom(offset - 1);
         return (gap == null || gap.start() >= offset ? offset : gap.start()) - 1;
     }
 
     /**
-     * A gap: offsets that no message will ever have.
+     * An offset gap: a range of queue offsets that no message will ever have.
      *
-     * @param end exclusive; the offset of the next message
+     * @param end the exclusive end of the gap, which is the offset of the next message
      */
     record Hole(long start, long end) {}
 
     /**
-     * The limits of a read.
+     * The limits of one read from a queue.
      *
-     * @param messagesMax messages accepted by the sink; at least 1
-     * @param bytesMax their total size; the first message may exceed it
-     * @param scannedMax messages examined; at least 1
+     * @param messagesMax the maximum number of messages that the sink accepts; at least 1
+     * @param bytesMax the maximum total size of the accepted messages; the first message may exceed
+     *     it
+     * @param scannedMax the maximum number of messages to examine, including those that are
+     *     filtered out; at least 1
      */
     record Limits(int messagesMax, int bytesMax, int scannedMax) {}
 
     /**
-     * The result of a read.
+     * The result of one read from a queue.
      *
-     * @param nextOffset where the next read continues
-     * @param count the messages accepted
+     * @param nextOffset the offset at which the next read continues
+     * @param count the number of messages that the sink accepted
      */
     record QueueRead(long nextOffset, int count) {}
 }

@@ -37,12 +37,15 @@ public final class RestoreLog {
 
     private RestoreLog() {}
 
-    /** Returns the file's path in a store's directory. */
+    /** Returns the path of the {@code restore-log} file in a store's directory. */
     public static Path in(Path store) {
         return store.resolve(NAME);
     }
 
-    /** Durably writes the frames that the source passes to its argument. */
+    /**
+     * Durably writes a store's {@code restore-log} file. {@code source} is called with a consumer,
+     * to which it must pass the frames to write.
+     */
     public static void write(Path store, Consumer<Consumer<LogFrame>> source) throws IOException {
         DurableFiles.replace(
                 in(store),
@@ -82,7 +85,9 @@ public final class RestoreLog {
     }
 
     /**
-     * Passes all frames to a visitor, in order. Fails at the end of a truncated or damaged file.
+     * Reads a store's {@code restore-log} file and passes its frames to a visitor, in order. Fails
+     * if the file is truncated or corrupt. The checksum is at the end of the file, so frames may
+     * have been visited before the failure.
      */
     public static void read(Path store, Consumer<LogFrame> visitor) throws IOException {
         CRC32C crc = new CRC32C();

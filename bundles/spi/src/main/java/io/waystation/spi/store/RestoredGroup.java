@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A broker group that was restored from a backup and that the new cluster still has to create,
- * because it is not listed in the {@code broker.groups} setting. Immutable.
+ * A broker group that was restored from a backup but is not listed in the {@code broker.groups}
+ * setting, so the new cluster still has to create it. Immutable.
  *
- * @param members the nodes that have restored its store
+ * @param members the nodes that have restored the group's store
  */
 public record RestoredGroup(GroupName name, String strategy, List<NodeId> members) {
     /**
-     * The file in the data directory, with one line {@code name strategy node node...} per group.
+     * The name of the file in the data directory that lists the restored groups, with one line
+     * {@code name strategy node node...} per group.
      */
     public static final String PENDING = "restored-groups";
 
@@ -27,7 +28,9 @@ public record RestoredGroup(GroupName name, String strategy, List<NodeId> member
         members = List.copyOf(members);
     }
 
-    /** Durably replaces the file, or deletes it if there are no groups. */
+    /**
+     * Durably replaces the file that lists the restored groups, or deletes it if there are none.
+     */
     public static void write(Path file, List<RestoredGroup> groups) throws IOException {
         if (groups.isEmpty()) {
             DurableFiles.delete(file);
@@ -42,7 +45,10 @@ public record RestoredGroup(GroupName name, String strategy, List<NodeId> member
         DurableFiles.replace(file, text.toString());
     }
 
-    /** Reads the file; a malformed line is an {@link IOException}. */
+    /**
+     * Reads the file that lists the restored groups. Throws an {@link IOException} if a line is
+     * malformed.
+     */
     public static List<RestoredGroup> read(Path file) throws IOException {
         List<RestoredGroup> groups = new ArrayList<>();
         for (String line : Files.readAllLines(file)) {

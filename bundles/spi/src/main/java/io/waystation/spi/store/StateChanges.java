@@ -7,7 +7,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The ordered state changes of one frame. Not thread-safe; reusable after {@link #clear}. */
+/**
+ * The changes that one log frame makes to the {@link StateTable}, in order. Not thread-safe;
+ * reusable after {@link #clear}.
+ */
 public final class StateChanges {
     /** Maximum length of a key. */
     public static final int KEY_BYTES_MAX = 400;

@@ -5,18 +5,21 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The state derived from the committed log, as keys and values in unsigned byte order. Each call
- * sees a consistent snapshot. Thread-safe; may read from disk.
+ * A key-value table that holds the state derived from the committed log. Keys are sorted in
+ * unsigned byte order. Each call sees a consistent snapshot. Thread-safe; may read from disk.
  */
 @ProviderType
 public interface StateTable {
 
     byte @Nullable [] get(byte[] key);
 
-    /** Visits the keys with a prefix in order, starting at a key (inclusive). */
+    /**
+     * Visits, in key order, the entries whose keys start with {@code prefix}. The scan begins at
+     * the key {@code from}, inclusive.
+     */
     void scan(byte[] prefix, byte[] from, Visitor visitor);
 
-    /** Visits keys and values, and may retain both. */
+    /** Receives the entries of a scan. It may keep the key and value arrays after the call. */
     @FunctionalInterface
     @ConsumerType
     interface Visitor {

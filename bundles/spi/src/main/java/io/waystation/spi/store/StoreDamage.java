@@ -1,9 +1,10 @@
 package io.waystation.spi.store;
 
 /**
- * The known damage in a store.
+ * The corruption that has been found in a store.
  *
- * @param problem the first finding, which names the file
- * @param failedReads how many operations have failed on damage since the store was opened
+ * @param problem a description of the first corruption found, including the file name
+ * @param failedReads the number of operations that have failed because of corruption since the
+ *     store was opened
  */
 public record StoreDamage(String problem, long failedReads) {}

@@ -9,7 +9,10 @@ import io.waystation.spi.WaystationException;
 public final class StoreDamagedException extends WaystationException {
     private static final long serialVersionUID = 1;
 
-    /** Creates the error: {@code ERROR} for a failed read, {@code FATAL} if the store must stop. */
+    /**
+     * Creates the exception. The category is {@code ERROR} if only a read failed, or {@code FATAL}
+     * if the store must stop.
+     */
     public StoreDamagedException(Category category, String message) {
         super(category, message);
     }

@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Describes a certificate to an operator.
+ * A summary of a certificate, for display to an operator.
  *
- * @param use what it is for, or the setting that names it
- * @param hosts its DNS names and IP addresses
+ * @param use what the certificate is used for, or the setting that configures it
+ * @param hosts the certificate's DNS names and IP addresses
  * @param expiresMs the earliest expiry in its chain, in milliseconds since the epoch
- * @param fingerprint SHA-256, as browsers show it
+ * @param fingerprint the certificate's SHA-256 fingerprint, formatted as browsers show it
  */
 public record CertificateInfo(
         String use,

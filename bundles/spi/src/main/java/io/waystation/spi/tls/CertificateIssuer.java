@@ -31,8 +31,8 @@ public record CertificateIssuer(Path workDirectory) {
     private static final String ISSUED = "issued";
 
     /**
-     * The password that keytool requires. The directory's permissions, not this password, protect
-     * the temporary store.
+     * The password of the temporary key store, which keytool requires. The key store is protected
+     * by its directory's permissions, not by this password.
      */
     private static final String PASSWORD = "temporary";
 
@@ -45,12 +45,18 @@ public record CertificateIssuer(Path workDirectory) {
                 List.of("BC:critical=ca:true", "KU:critical=keyCertSign,cRLSign"));
     }
 
-    /** Creates a self-signed identity for a server or client with these names and IP addresses. */
+    /**
+     * Creates a private key and a self-signed certificate for a server or client with the given
+     * host names and IP addresses.
+     */
     public TlsIdentity selfSigned(String name, Collection<String> hosts, int days) {
         return generate(name, days, null, extensions(hosts));
     }
 
-    /** Creates an identity for a server or client, signed by an authority. */
+    /**
+     * Creates a private key and a certificate for a server or client, signed by the given
+     * certificate authority.
+     */
     public TlsIdentity issue(
             TlsIdentity authority, String name, Collection<String> hosts, int days) {
         return generate(name, days, authority, extensions(hosts));
@@ -143,8 +149,8 @@ public record CertificateIssuer(Path workDirectory) {
         Process keytool = builder.start();
         try {
             keytool.getOutputStream().close();
-            // Waiting before reading is safe, because keytool's short output fits into the pipe
-            // buffer.
+            // It is safe to wait for keytool to exit before reading its output, because the short
+            // output fits into the pipe buffer.
             Check.input(
                     keytool.waitFor(TIMEOUT_S, TimeUnit.SECONDS),
                     "Cannot create a certificate: keytool did not finish in %s s",

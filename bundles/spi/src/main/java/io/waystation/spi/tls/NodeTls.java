@@ -18,25 +18,34 @@ public interface NodeTls {
         return DisabledTls.INSTANCE;
     }
 
-    /** Returns whether ports accept TLS and connections to other nodes must use it. */
+    /**
+     * Returns whether TLS is enabled: this node's ports accept TLS, and its connections to other
+     * nodes must use it.
+     */
     boolean isEnabled();
 
-    /** Returns whether ports refuse plaintext. */
+    /** Returns whether this node's ports refuse plaintext connections. */
     boolean isEnforced();
 
-    /** Returns a context that presents the current identity and trusts the cluster's nodes. */
+    /**
+     * Returns an SSL context that presents this node's current certificate and trusts the cluster's
+     * nodes.
+     */
     SSLContext context();
 
-    /** Returns the node's identity; empty if TLS is disabled and no certificate is configured. */
+    /**
+     * Returns the node's private key and certificate chain; empty if TLS is disabled and no
+     * certificate is configured.
+     */
     Optional<TlsIdentity> identity();
 
     /**
-     * Loads the key and certificates of a port that does not use the node's identity. They are
-     * reloaded when their files change, and are covered by the certificate expiry alarm. If the
+     * Loads the key and certificates for a port that does not use the node's own certificate. They
+     * are reloaded when their files change, and are covered by the certificate expiry alarm. If the
      * changed files are invalid, the error is reported and the change is ignored.
      *
-     * @param setting the name by which errors and the status refer to the files; an earlier watch
-     *     with the same name is replaced
+     * @param setting the name that identifies the files in error messages and in the TLS status. It
+     *     replaces any earlier registration with the same name
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the files are unusable
      */
     Supplier<TlsFiles.Content> watch(String setting, TlsFiles files);

@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface TlsAdmin {
-    /** Returns the current status without blocking. */
+    /** Returns the cluster's current TLS mode and certificates. Does not block. */
     TlsStatus status();
 
     /**
@@ -19,16 +19,20 @@ public interface TlsAdmin {
      */
     void createAuthority();
 
-    /** Sets the cluster's mode, and creates the cluster CA if it is needed. Idempotent. */
+    /** Sets the cluster's TLS mode, and creates the cluster CA if it is needed. Idempotent. */
     void setMode(TlsPolicy mode);
 
     /**
-     * Adds the next CA to the certificates that clients should trust; it signs nothing yet.
+     * Starts a CA rotation by adding the new CA to the certificates that clients should trust. The
+     * new CA signs nothing until {@link #activateAuthority} is called.
      *
-     * @param imported a CA with its key, or null to generate one
+     * @param imported the new CA's certificate and key, or null to generate them
      */
     void prepareAuthority(@Nullable TlsIdentity imported);
 
-    /** Replaces the CA with the prepared one; every node issues itself a new certificate. */
+    /**
+     * Completes a CA rotation by replacing the cluster CA with the one that {@link
+     * #prepareAuthority} added. Every node then issues itself a new certificate.
+     */
     void activateAuthority();
 }

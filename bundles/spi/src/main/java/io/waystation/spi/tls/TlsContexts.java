@@ -16,15 +16,20 @@ import javax.net.ssl.X509TrustManager;
  * Thread-safe.
  */
 public final class TlsContexts {
-    /** Bounds how long a session can be resumed without a certificate check. */
+    /**
+     * The TLS session timeout, which limits how long a session can be resumed without a new
+     * certificate check.
+     */
     private static final int SESSION_TIMEOUT_S = 600;
 
     private TlsContexts() {}
 
     /**
-     * Creates a context that queries the suppliers in each handshake; they must not block.
+     * Creates an SSL context that obtains its key and its trusted certificates from the given
+     * suppliers in each handshake. The suppliers must not block.
      *
-     * @param trusted see {@link #trustManager}
+     * @param trusted supplies the trusted certificates, which are used as described for {@link
+     *     #trustManager}
      */
     public static SSLContext create(
             Supplier<Optional<TlsIdentity>> identity, Supplier<List<X509Certificate>> trusted) {

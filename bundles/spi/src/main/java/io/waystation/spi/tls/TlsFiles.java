@@ -37,14 +37,17 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     /**
-     * The content of the files.
+     * The key and certificates that were read from the TLS files.
      *
-     * @param trusted the identity's own certificate and those listed separately: all certificates
-     *     of a PEM file, or the entries of a key store
+     * @param trusted the certificates to trust. These are the key's own certificate, plus all
+     *     certificates of a PEM file or all entries of a key store
      */
     public record Content(TlsIdentity identity, List<X509Certificate> trusted) {}
 
-    /** Reads the files; {@code setting} names them in errors. Does not check expiry. */
+    /**
+     * Reads the key and certificates from the files, without checking their expiry. Error messages
+     * refer to the files by the name {@code setting}.
+     */
     public Content read(String setting) {
         try {
             // Describe the password file for error messages. The name of its setting is that of the
@@ -99,8 +102,8 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     }
 
     /**
-     * Detects a key store: JKS starts with a magic number, and PKCS #12 with a sequence that starts
-     * with version 3.
+     * Returns whether the bytes are a key store. A JKS store starts with a magic number. A PKCS #12
+     * store starts with an ASN.1 sequence whose first element is the version number 3.
      */
     private static boolean isKeyStore(byte[] bytes) {
         return HexFormat.of()

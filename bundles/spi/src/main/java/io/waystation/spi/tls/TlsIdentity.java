@@ -28,7 +28,10 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         chain = List.copyOf(chain);
     }
 
-    /** Finds the key's certificate and its issuers among certificates in any order. */
+    /**
+     * Creates an identity from a private key. Its chain is built by finding the key's certificate
+     * and its issuers among the given certificates, which may be in any order.
+     */
     public static TlsIdentity of(PrivateKey key, List<X509Certificate> certificates) {
         // Prefer the certificate that expires last, because the list may contain both a renewed
         // certificate and its predecessor.

@@ -11,7 +11,10 @@ public enum TlsPolicy {
     /** Only TLS connections are accepted. */
     ENFORCING;
 
-    /** Parses a name in any case, or throws a {@code WaystationException} that lists the names. */
+    /**
+     * Parses the name of a TLS mode, ignoring case. If the name is unknown, throws a {@code
+     * WaystationException} that lists the valid names.
+     */
     public static TlsPolicy parse(String name) {
         try {
             return valueOf(name.strip().toUpperCase(Locale.ROOT));
@@ -21,7 +24,7 @@ public enum TlsPolicy {
         }
     }
 
-    /** Returns the stricter of the two. */
+    /** Returns this TLS mode or the given one, whichever is stricter. */
     public TlsPolicy atLeast(TlsPolicy other) {
         return compareTo(other) >= 0 ? this : other;
     }

@@ -3,13 +3,14 @@ package io.waystation.spi.tls;
 import java.util.List;
 
 /**
- * TLS in the cluster, as one node sees it. Contains no secret.
+ * The cluster's TLS status, as reported by one node. It contains no secrets.
  *
- * @param mode in effect on this node
+ * @param mode the TLS mode that is in effect on this node
  * @param authorities the cluster CA and, during a rotation, the next one
- * @param nodes this node and those that it has an encrypted connection to
- * @param unreported the other known nodes
- * @param trustPem the certificates that clients should trust
+ * @param nodes the certificates of this node and of the nodes to which it has an encrypted
+ *     connection
+ * @param unreported the other known nodes, whose certificates are not included
+ * @param trustPem the certificates that clients should trust, in PEM format
  */
 public record TlsStatus(
         String mode,
@@ -18,9 +19,10 @@ public record TlsStatus(
         List<String> unreported,
         String trustPem) {
     /**
-     * The mode and certificates of one node.
+     * The TLS mode and certificates of one node.
      *
-     * @param problem why its last reload or renewal failed; empty if it succeeded
+     * @param problem why the node's last certificate reload or renewal failed; empty if it
+     *     succeeded
      */
     public record NodeCertificates(
             String node, String mode, List<CertificateInfo> certificates, String problem) {}

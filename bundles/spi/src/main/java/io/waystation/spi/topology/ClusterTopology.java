@@ -12,6 +12,6 @@ public interface ClusterTopology {
     /** Returns the latest topology that this node has received. */
     Topology current();
 
-    /** Returns this node as its settings describe it. */
+    /** Returns this node's own description, which is derived from its settings. */
     NodeInfo self();
 }

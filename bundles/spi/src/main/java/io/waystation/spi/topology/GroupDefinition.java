@@ -6,12 +6,14 @@ import io.waystation.spi.NodeId;
 import java.util.List;
 
 /**
- * A broker group of the topology. Immutable.
+ * The definition of a broker group in the cluster topology. Immutable.
  *
- * @param members the nodes that have a replica, the preferred master first
- * @param initialStrategy the strategy with which its log begins; later changes are in the log
- * @param portOffset the distance of its port from each node's {@code broker.port}
- * @param isDraining whether it refuses new messages because it is about to be deleted
+ * @param members the nodes that have a replica, with the preferred master first
+ * @param initialStrategy the replication strategy with which the group starts; later changes of
+ *     strategy are recorded in its log
+ * @param portOffset the number that is added to each node's {@code broker.port} to get the group's
+ *     port
+ * @param isDraining whether the group refuses new messages because it is about to be deleted
  */
 public record GroupDefinition(
         GroupName name,
@@ -20,7 +22,7 @@ public record GroupDefinition(
         int portOffset,
         Origin origin,
         boolean isDraining) {
-    /** The origin of a definition. The constant names are part of the stored format. */
+    /** Where a broker group was defined. The constant names are part of the stored format. */
     public enum Origin {
         /**
          * The group was defined in the {@code broker.groups} setting. A node that lists the group
@@ -32,7 +34,7 @@ public record GroupDefinition(
          * assigned its port.
          */
         SETTINGS_MOVED,
-        /** Created at run time. */
+        /** The group was created at run time. */
         CREATED
     }
 

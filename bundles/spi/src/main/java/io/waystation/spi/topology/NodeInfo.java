@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The information that a node registers at each start. Immutable.
+ * The information that a node registers in the cluster topology each time it starts. Immutable.
  *
- * @param version the release that it runs
- * @param ports its listening ports by the key of their setting; 0 if chosen at each start
+ * @param version the release that the node runs
+ * @param ports the node's listening ports, keyed by the name of their setting. A port is 0 if the
+ *     node chooses a free one at each start
  */
 public record NodeInfo(
         NodeId id,
@@ -34,7 +35,8 @@ public record NodeInfo(
     private static final int COLLISION_SHIFT = 100;
 
     /**
-     * Advertised addresses. All but the host are {@code host:port}, or empty if not served.
+     * The addresses that a node advertises. Each one except {@code host} has the form {@code
+     * host:port}, or is empty if the node does not run that service.
      *
      * @param routeExchange the address of the name server's Hazelcast member
      */

@@ -64,16 +64,16 @@ public record Topology(
     }
 
     /**
-     * Returns the addresses of the name servers: either the registered ones or {@code seeds}, which
-     * come from the node's settings.
+     * Returns the addresses of the name servers. These are either the addresses that nodes have
+     * registered, or the {@code seeds} from this node's settings.
      */
     public List<String> nameServers(List<String> seeds) {
         return addresses(NodeInfo.Endpoints::nameServer, seeds);
     }
 
     /**
-     * Returns the addresses of the Hazelcast members: either the registered ones or {@code seeds},
-     * which come from the node's settings.
+     * Returns the addresses of the name servers' Hazelcast members. These are either the addresses
+     * that nodes have registered, or the {@code seeds} from this node's settings.
      */
     public List<String> routeExchanges(List<String> seeds) {
         return addresses(NodeInfo.Endpoints::routeExchange, seeds);

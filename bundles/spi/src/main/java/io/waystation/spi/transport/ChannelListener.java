@@ -18,8 +18,8 @@ public interface ChannelListener {
     void received(NodeId from, ByteBuffer message);
 
     /**
-     * Reports a connected node on which this channel is open. Also called for existing connections
-     * when the channel opens.
+     * Reports that a peer is connected and also has this channel open. When the channel opens, this
+     * is also called for peers that are already connected.
      */
     default void connected(NodeId peer) {
         // The default does nothing. Only a listener that sends the first message on a connection
@@ -27,8 +27,9 @@ public interface ChannelListener {
     }
 
     /**
-     * Reports a lost connection or a closed remote end. Messages in flight are lost in both
-     * directions; none arrives after this call.
+     * Reports that the connection to a peer was lost, or that the peer closed its end of the
+     * channel. Messages in flight are lost in both directions, and none of them arrives after this
+     * call.
      */
     void disconnected(NodeId peer);
 }

@@ -24,7 +24,10 @@ public interface NodeChannel extends AutoCloseable {
     /** Returns whether a node is connected and also has this channel open. */
     boolean isConnected(NodeId node);
 
-    /** Stops receiving, and waits for running listener calls. */
+    /**
+     * Closes this end of the channel. It stops receiving messages and waits for running listener
+     * calls to return.
+     */
     @Override
     void close();
 }

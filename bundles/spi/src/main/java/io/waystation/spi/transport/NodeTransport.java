@@ -29,8 +29,8 @@ public interface NodeTransport {
     /**
      * Opens this node's end of a channel. Messages for a channel that is not open are dropped.
      *
-     * @param name the same on every node; 1 to 120 characters
-     * @throws io.waystation.spi.WaystationException {@code ERROR} if it is already open
+     * @param name the channel's name, of 1 to 120 characters; it must be the same on every node
+     * @throws io.waystation.spi.WaystationException {@code ERROR} if the channel is already open
      */
     NodeChannel open(String name, ChannelListener listener);
 

@@ -10,8 +10,8 @@ import java.util.Set;
 @ProviderType
 public interface PeerDirectory {
     /**
-     * Stops listing and dialing decommissioned nodes. They may still connect, which is how they
-     * learn of their removal. Idempotent.
+     * Removes decommissioned nodes from the list of peers, and stops connecting to them. They may
+     * still connect to this node, which is how they learn of their removal. Idempotent.
      */
     void forget(Set<NodeId> removed);
 

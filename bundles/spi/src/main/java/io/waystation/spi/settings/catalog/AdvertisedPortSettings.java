@@ -5,7 +5,10 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** The ports that a node announces when NAT or a container maps them to others. */
+/**
+ * The settings for the ports that a node advertises when NAT or a container maps its listening
+ * ports to different ones.
+ */
 final class AdvertisedPortSettings {
     static final List<Setting> ALL =
             List.of(

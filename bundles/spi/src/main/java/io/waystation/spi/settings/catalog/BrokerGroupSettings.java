@@ -8,7 +8,7 @@ import io.waystation.spi.settings.ValueType.Port;
 
 import java.util.List;
 
-/** The broker groups that a node hosts. */
+/** The settings for the broker groups that a node hosts. */
 final class BrokerGroupSettings {
 
     static final List<Setting> ALL =

@@ -11,7 +11,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** Cluster membership, name servers and the controller. */
+/** The settings for cluster membership, name servers and the controller. */
 final class ClusterSettings {
 
     static final List<Setting> ALL =

@@ -8,7 +8,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** Topics, consumer groups, scheduled messages and transactions. */
+/** The settings for topics, consumer groups, scheduled messages and transactions. */
 final class MessagingSettings {
 
     static final List<Setting> ALL =

@@ -8,7 +8,7 @@ import io.waystation.spi.settings.ValueType.Words;
 
 import java.util.List;
 
-/** Identity and addresses of a node. */
+/** The settings for a node's identity and addresses. */
 final class NodeSettings {
 
     static final List<Setting> ALL =

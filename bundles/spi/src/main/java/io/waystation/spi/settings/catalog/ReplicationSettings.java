@@ -12,7 +12,7 @@ import io.waystation.spi.settings.ValueType.Whole;
 
 import java.util.List;
 
-/** Replication strategies and the in-sync set. */
+/** The settings for replication strategies and the in-sync set. */
 final class ReplicationSettings {
 
     private static final Setting MIN_IN_SYNC =

@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 /** All node and broker-group settings of the appliance. Immutable. */
 public final class SettingsCatalog {
 
-    /** The sections, in the order of the settings file and the reference. */
+    /**
+     * The sections of related settings, in the order in which they appear in the settings file and
+     * the reference documentation.
+     */
     public static final List<Section> SECTIONS =
             List.of(
                     new Section("Node", NodeSettings.ALL),

@@ -1,6 +1,6 @@
 package io.waystation.spi.settings.catalog;
 
-/** Units for ranges and defaults, in bytes. */
+/** Byte size units for declaring the ranges and defaults of settings. */
 final class Sizes {
 
     static final long KIB = 1L << 10;

@@ -7,7 +7,7 @@ import io.waystation.spi.settings.ValueType.Text;
 
 import java.util.List;
 
-/** The node's TLS service. */
+/** The settings for a node's TLS mode and certificates. */
 final class TlsSettings {
     static final List<Setting> ALL =
             List.of(
