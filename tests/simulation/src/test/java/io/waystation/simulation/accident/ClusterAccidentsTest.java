@@ -41,9 +41,9 @@ final class ClusterAccidentsTest {
         run(
                 "damaged-restored-settings",
                 "restored-settings at byte",
-                "CLUSTER sync: back-up n3, send 2500, power-cut n, restore n 2, damage n1 JOURNAL"
-                        + " ZERO_PAGE 550, start n1 0, send 2500, start n2 0, send 2500, start n3"
-                        + " 3000, send 2500, recover");
+                "CLUSTER sync: back-up n3, send 2500, power-cut n, restore n 2, damage n1"
+                        + " RESTORED_SETTINGS ZERO_PAGE 550, start n1 0, send 2500, start n2 0, send"
+                        + " 2500, start n3 3000, send 2500, recover");
     }
 
     /**

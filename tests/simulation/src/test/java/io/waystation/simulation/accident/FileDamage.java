@@ -24,7 +24,11 @@ record FileDamage(Target target, Effect effect, int seed) {
         SEGMENT("groups/[^/]*/segments/.*"),
         GROUP("groups/.*"),
         VOTER("controller/.*"),
-        OTHER(".*");
+        OTHER(".*"),
+        /** One file of {@link #OTHER}, for written scenarios. The generator does not select it. */
+        RESTORED_SETTINGS("restored-settings");
+
+        static final List<Target> CATEGORIES = List.of(JOURNAL, SEGMENT, GROUP, VOTER, OTHER);
 
         private final String pattern;
 
@@ -32,13 +36,17 @@ record FileDamage(Target target, Effect effect, int seed) {
             this.pattern = pattern;
         }
 
-        static Target of(String path) {
+        boolean includes(String path) {
+            return CATEGORIES.contains(this) ? of(path) == this : path.matches(pattern);
+        }
+
+        private static Target of(String path) {
             if (path.endsWith("lock.mdb")) {
                 // Lock files do not count as store files. LMDB rewrites them, so damaging them has
                 // no effect and would waste half of the store faults.
                 return OTHER;
             }
-            return Stream.of(values())
+            return CATEGORIES.stream()
                     .filter(target -> path.matches(target.pattern))
                     .findFirst()
                     .orElseThrow();
@@ -65,7 +73,7 @@ record FileDamage(Target target, Effect effect, int seed) {
         if (all.isEmpty()) {
             return "nothing: the disk is empty";
         }
-        List<String> targeted = all.stream().filter(name -> Target.of(name) == target).toList();
+        List<String> targeted = all.stream().filter(target::includes).toList();
         List<String> names = targeted.isEmpty() ? all : targeted;
         SplittableRandom random = new SplittableRandom(seed);
         String name = names.get(random.nextInt(names.size()));

@@ -144,7 +144,7 @@ final class ScenarioGenerator {
                     Step.of(
                             kind,
                             node,
-                            pick(List.of(FileDamage.Target.values())),
+                            pick(FileDamage.Target.CATEGORIES),
                             pick(List.of(FileDamage.Effect.values())),
                             random.nextInt(1_000));
             case CUT -> {
