@@ -35,9 +35,9 @@ final class ClientUserChanges {
     }
 
     /**
-     * Returns the given updates, plus the creation of the internal node user if it does not exist
-     * yet. Nodes authenticate to brokers as that user, so it must exist before access control can
-     * be enabled.
+     * Extends the given updates to also create the internal node user, if it does not exist yet.
+     * Nodes authenticate to brokers as that user, so it must exist before access control can be
+     * enabled.
      */
     static Map<String, String> withNode(Map<String, String> stored, Map<String, String> changes) {
         if (StoredClientUsers.find(stored, StoredClientUsers.NODE).isPresent()) {

@@ -89,8 +89,8 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
             new PeriodicRefresh("client-access", this::refreshStandalone);
 
     /**
-     * Whether a restored backup was still waiting to be imported when the previous snapshot of the
-     * controller's state arrived.
+     * Whether the import of a restored backup was still pending at the previous controller
+     * snapshot.
      */
     private volatile boolean wasRestoring;
 
@@ -235,9 +235,9 @@ public final class NodeAccess implements ClientAccess, NodeAlarmSource {
 
     private void refreshStandalone() {
         if (lockout.isPresent()) {
-            // The client users are missing, so all clients are refused. Start the management
-            // service to recover the users: it holds the authoritative copy, but starts only on
-            // demand.
+            // The client users are missing, so all clients are rejected. Start the management
+            // service, which otherwise starts only on demand, to recover them from its
+            // authoritative copy.
             startManagement.run();
         }
         refresh();

@@ -79,8 +79,8 @@ public record Alarm(Kind kind, String of, long value, long sinceMs, String subje
         /** A plugin on a node has raised an alarm; the subject names the plugin. */
         PLUGIN,
         /**
-         * The free space on a replica's disk is down to the reserved minimum. If the replica is the
-         * master, it refuses sends.
+         * A replica's disk has reached its minimum free space. If the replica is the master, it
+         * rejects sends.
          */
         DISK_FULL,
         /** Messages that had not been consumed yet were deleted within the last hour. */

@@ -83,8 +83,8 @@ public record AlarmRules(long diskPercent, long lagBytes, long backlogMessages) 
             }
         }
         unreachable.removeAll(reachable);
-        // Remove the empty node name. It is a placeholder for the node of an unreachable replica,
-        // which cannot be identified without a controller.
+        // Ignore the empty node name. Without a controller, the node of an unreachable replica is
+        // unknown and its name is left empty.
         unreachable.remove("");
         return unreachable;
     }

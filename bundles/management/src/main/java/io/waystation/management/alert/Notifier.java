@@ -41,8 +41,8 @@ public final class Notifier {
      * Creates a notifier for one type of receiver.
      *
      * @param receiver supplies the currently configured receiver
-     * @param isSender whether this node is the one that sends notifications. If it is not, the
-     *     notifier treats them as sent by another node
+     * @param isSender whether this node is responsible for sending notifications. If not, the
+     *     notifier assumes that another node has sent them
      */
     public Notifier(
             String node, Supplier<Optional<AlarmReceiver>> receiver, BooleanSupplier isSender) {

@@ -83,9 +83,8 @@ public final class HttpApi {
             return;
         }
         Operator operator = authenticate(token, request.address());
-        // The permission is needed here only to select the larger body limit for uploads. It is
-        // checked for every route anyway, because the check also rejects a session that is no
-        // longer valid.
+        // The result only selects the larger body limit for uploads. Call may() for every route
+        // anyway, because it also rejects an invalid session.
         boolean isAllowed = operator.may(Routes.action(route));
         byte[] body =
                 read(in, isAllowed && route.isUpload() ? PluginFile.BYTES_MAX : BODY_BYTES_MAX);

@@ -53,8 +53,9 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
     }
 
     /**
-     * Returns a key that is equal for routes that match the same requests. Literal segments sort
-     * before variables.
+     * Returns the path with its variable names removed, followed by the HTTP method. Routes that
+     * match the same requests have the same pattern. When patterns are sorted, literal segments
+     * come before variables.
      */
     String pattern() {
         return path().replaceAll("\\{\\w+}", "{}") + " " + verb;
@@ -185,9 +186,9 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
     }
 
     /**
-     * Returns the query or the JSON body, whichever holds the route's fields. Unless the route is
-     * lenient, fields sent in the wrong one of the two are rejected. Silently ignoring a misplaced
-     * filter could apply the request to everything.
+     * Returns the source of the route's fields: either the query string or the JSON body. Unless
+     * the route is lenient, a request with fields in the other location is rejected. Ignoring a
+     * misplaced filter could make the request affect all objects.
      */
     private JsonNode fieldSource(Binder binder, JsonNode query, byte[] body) {
         if (binder.isLenient()) {

@@ -36,9 +36,9 @@ import java.util.stream.Stream;
 final class Routes {
 
     /**
-     * The adapter records. An adapter declares endpoints whose parameters or results differ from
-     * those of a feature's own methods. Its record components are the features to which these
-     * endpoints delegate.
+     * The adapter classes. An adapter is a record that wraps one or more features and declares
+     * endpoints that delegate to them. It is used where an endpoint's parameters or result differ
+     * from those of the feature's method.
      */
     private static final List<Class<?>> ADAPTERS =
             List.of(

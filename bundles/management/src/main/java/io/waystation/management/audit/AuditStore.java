@@ -165,7 +165,8 @@ public final class AuditStore {
 
     /** Returns the names of all stored logs. */
     List<String> logs() {
-        // Find each next log name with an index lookup, to avoid scanning up to a million records.
+        // Jump from one log name to the next through the index, to avoid scanning up to a million
+        // records.
         List<String> logs = new ArrayList<>();
         Optional<String> next = logAfter("");
         while (next.isPresent()) {
@@ -266,8 +267,9 @@ public final class AuditStore {
     }
 
     /**
-     * Deletes the records before the given number and stores the new start of the hash chain. To
-     * delete in batches, it does nothing unless the number is a multiple of {@code recordsMax / 8}.
+     * Deletes the records before the given number and stores the new start of the hash chain.
+     * Deletion is batched: the call has no effect unless the number is a multiple of {@code
+     * recordsMax / 8}.
      */
     private void trimBefore(String log, long number) {
         if (number <= 1 || number % Math.max(1, recordsMax / 8) != 0) {

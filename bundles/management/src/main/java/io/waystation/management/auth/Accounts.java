@@ -69,8 +69,8 @@ public final class Accounts {
     }
 
     /**
-     * Clears the failed sign-in count and the lockout in the stored value of an account. The value
-     * of any other key-value entry is returned unchanged.
+     * Returns the value of a key-value entry with the failed sign-in count and the lockout cleared.
+     * If the entry is not an account, the value is returned unchanged.
      */
     public static String withoutLockout(String key, String value) {
         return key.startsWith(KEY) ? Account.of(key, value).afterFailure(0, 0).text() : value;

@@ -108,7 +108,10 @@ final class BackupJob {
         }
     }
 
-    /** Writes one group's backup. It is incremental unless the base backup lacks the group. */
+    /**
+     * Writes one group's backup. The backup is incremental if there is a base backup that contains
+     * the group, and full otherwise.
+     */
     private Written writeGroup(GroupName group, BackupProgress progress) {
         Path target = directory.resolve(group.value());
         BackupSummary summary =

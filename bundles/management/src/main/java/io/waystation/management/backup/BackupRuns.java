@@ -118,10 +118,7 @@ public final class BackupRuns implements AutoCloseable {
                 .findFirst();
     }
 
-    /**
-     * Returns the first warning that any of the given finished backup runs has reported, if there
-     * is one.
-     */
+    /** Returns the first warning of the given finished runs, if any. */
     Optional<String> warning(List<BackupRun> started) {
         List<Long> ids = started.stream().map(BackupRun::id).toList();
         return list().stream()
@@ -151,7 +148,7 @@ public final class BackupRuns implements AutoCloseable {
     }
 
     /**
-     * Marks a directory as an incomplete backup, and starts writing its groups.
+     * Starts a backup of the given broker groups, after marking the target directory as incomplete.
      *
      * @throws ManagementException INVALID if the directory is not empty, FAILED if it cannot be
      *     created, CONFLICT if another run is in progress

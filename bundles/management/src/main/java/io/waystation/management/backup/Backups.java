@@ -62,12 +62,13 @@ public final class Backups {
     }
 
     /**
-     * Starts an online backup of one group, or of {@link #ALL}. It runs in the background, and
-     * {@link #list} reports its progress. Each group is written to a subdirectory with its name.
+     * Starts an online backup of one group, or of all groups if {@code group} is {@link #ALL}. It
+     * runs in the background, and {@link #list} reports its progress. Each group is written to a
+     * subdirectory named after the group.
      *
      * @param directory an absolute path on this node; the directory must be empty or absent
-     * @param base an earlier backup of this node with which unchanged files are shared; empty for a
-     *     full backup
+     * @param base an earlier backup of this node, whose unchanged files an incremental backup
+     *     shares; empty for a full backup
      * @throws ManagementException INVALID if the backup cannot be created there, NOT_FOUND if this
      *     node has no such group, CONFLICT if another run is in progress
      */

@@ -53,7 +53,8 @@ public final class LastBackups {
 
     /**
      * Returns alarms for the groups whose last backup failed or whose last successful backup is too
-     * old. The value of the latter is the age in hours, or 0 if the group was never backed up.
+     * old. The value of a {@code BACKUP_OLD} alarm is the backup's age in hours, or 0 if the group
+     * was never backed up.
      */
     public static Map<Cause, Long> find(KeyValues shared, List<BrokerGroup> groups, long nowMs) {
         long hoursMax = Setting.BACKUP_HOURS.numberIn(shared);

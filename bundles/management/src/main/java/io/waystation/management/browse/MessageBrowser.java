@@ -98,8 +98,9 @@ public final class MessageBrowser {
     }
 
     /**
-     * Returns whether the topic exists, and throws if a regular topic does not. A dead-letter topic
-     * is created with its first message and counts as empty until then.
+     * Returns whether the topic exists. Only a dead-letter topic may be missing, because it is not
+     * created until its first message arrives; it is then treated as empty. Any other missing topic
+     * causes an exception.
      */
     private boolean exists(String topic) {
         boolean exists = cluster.hasTopic(topic);

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  */
 final class MessagePager {
     /**
-     * Maximum number of messages scanned for one page; the next constant limits the scanned body
-     * characters. Reaching either limit ends the page early, which bounds the work per call.
+     * Maximum number of messages scanned for one page. A page ends early when it reaches this limit
+     * or {@link #SCANNED_CHARS_MAX} body characters, which bounds the work per call.
      */
     static final int SCANNED_MAX = 20_000;
 

@@ -37,8 +37,8 @@ public final class BrokerGroups {
     public static final Action SEE_BROKER_GROUPS = Action.of("SEE_BROKER_GROUPS", Role.VIEWER);
 
     /**
-     * Timeout for a change to a broker group to take effect. It is longer than a handover to an
-     * in-sync replica takes.
+     * Timeout for a change to a broker group to take effect. It exceeds the duration of a handover
+     * to an in-sync replica.
      */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 

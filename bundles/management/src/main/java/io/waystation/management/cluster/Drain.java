@@ -11,9 +11,9 @@ public final class Drain {
     private Drain() {}
 
     /**
-     * Plans a handover for each group whose master is on the node. If a group has a replica on the
-     * node and no other electable replica, the result includes a handover for it that is marked as
-     * impossible.
+     * Plans a handover for each group whose master is on the node. The result also contains a
+     * handover with a failed precondition for each of the node's groups that has no electable
+     * replica on another node.
      *
      * @param groups all groups of the cluster
      */

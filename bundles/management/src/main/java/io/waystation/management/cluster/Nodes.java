@@ -173,9 +173,9 @@ public final class Nodes {
     }
 
     /**
-     * Excludes a node from being a master until {@link #undrain} is called, even across restarts.
-     * The controller hands over the node's groups. This method waits a few seconds for that; the
-     * controller keeps retrying afterwards.
+     * Drains a node: it cannot be a master until {@link #undrain} is called, even across restarts.
+     * The controller moves the node's masters to other nodes. This method waits a few seconds for
+     * the handovers; the controller keeps retrying unfinished ones afterwards.
      *
      * @return one handover per group whose master was the node; an unfinished one has an {@code
      *     obstacle}

@@ -29,12 +29,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Restarts this node, or another node by sending a message to its coordinator. Coordinators also
- * exchange their start times, from which callers detect that a restart has completed. Runs on every
- * node, with or without a console. Thread-safe.
+ * Restarts nodes. A remote node is restarted by sending a message to its coordinator. Coordinators
+ * also exchange their start times, so that callers can detect when a restart has completed. Runs on
+ * every node, with or without a console. Thread-safe.
  *
- * <p>A message holds the sender's start time in epoch milliseconds, a space, and the user who
- * requests the receiver's restart. If the user is empty, no restart is requested.
+ * <p>A message has the format {@code "<startedMs> <user>"}. The first field is the sender's start
+ * time in epoch milliseconds. The second is the user who requests the receiver's restart, or empty
+ * if the message only announces the start time.
  */
 @Component(service = RestartCoordinator.class, immediate = true)
 public final class RestartCoordinator implements ChannelListener {

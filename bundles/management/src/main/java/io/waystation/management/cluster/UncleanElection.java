@@ -128,8 +128,8 @@ public record UncleanElection(
     }
 
     /**
-     * Returns why an unclean election is unnecessary. Returns empty if it is necessary, because no
-     * replica with all committed messages is the master or can be elected.
+     * Returns why an unclean election is unnecessary, or an empty string if it is necessary. It is
+     * necessary if no replica with all committed messages is the master or can be elected.
      */
     private static String reasonUnnecessary(GroupRecord group, List<NodeId> reachable) {
         List<NodeId> complete = reachable.stream().filter(group::hasAllCommitted).toList();

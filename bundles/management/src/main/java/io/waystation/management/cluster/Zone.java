@@ -5,13 +5,13 @@ import java.util.List;
 /**
  * A zone of the cluster.
  *
- * @param name the zone's name; empty for the nodes whose zone is unknown because they do not
- *     respond
+ * @param name the zone's name; empty for the entry that lists unreachable nodes, whose zone is
+ *     unknown
  * @param nodes the nodes in the zone
  * @param mastered the broker groups whose master is in the zone; the zone's clients prefer them for
  *     local-first topics
- * @param networks the client networks, as {@code address/bits}, whose clients belong to the zone
- *     unless they declare another
+ * @param networks the zone's client networks, in CIDR notation. A client in one of them belongs to
+ *     the zone unless it declares a different zone
  */
 public record Zone(String name, List<String> nodes, List<String> mastered, List<String> networks) {
 

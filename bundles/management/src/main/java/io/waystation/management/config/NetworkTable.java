@@ -22,8 +22,8 @@ import java.util.TreeSet;
 public record NetworkTable(Map<String, List<String>> zones) {
 
     /**
-     * Builds the table from the configuration document, and from the node's settings for the zones
-     * that the document omits.
+     * Builds the table from the node's settings and the configuration document. For a zone that
+     * appears in both, the document takes precedence.
      *
      * @param own the node's settings, each as {@code zone@address/bits}
      */

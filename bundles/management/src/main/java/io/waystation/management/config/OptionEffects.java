@@ -73,7 +73,7 @@ final class OptionEffects {
      * Returns the effects of applying new options to a group, one sentence each.
      *
      * @param view the controller's current view
-     * @param desired all options that the document is to hold for the group
+     * @param desired the group's complete options in the configuration document after the change
      */
     static List<String> of(ControllerView view, GroupRecord group, Map<String, String> desired) {
         List<String> effects = new ArrayList<>(FailoverEffects.of(group, desired));

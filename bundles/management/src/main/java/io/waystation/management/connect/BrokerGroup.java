@@ -35,8 +35,8 @@ public record BrokerGroup(
          */
         SELF_ELECTED,
         /**
-         * The controller has only just taken over the group, and elects no master until all members
-         * have reported their state.
+         * The controller has just started to manage the group. It elects no master until all
+         * members have reported their state.
          */
         ADOPTING,
         /**

@@ -186,7 +186,10 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Opens a producer that accepts any message a broker can store. The caller closes it. */
+    /**
+     * Opens a producer whose message size limit is the maximum that a broker can store. The caller
+     * must close it.
+     */
     public Producer producer() {
         return client().producer(
                         ProducerOptions.group(CONSOLE_GROUP)

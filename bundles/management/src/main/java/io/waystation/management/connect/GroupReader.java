@@ -86,8 +86,9 @@ public final class GroupReader {
         for (GroupRecord group : view.state().groups().values()) {
             String name = group.group().value();
             List<ReplicaFacts> reports = facts.getOrDefault(name, List.of());
-            // If replicas respond but none has registered with the controller, the group's
-            // replication strategy elects the master itself. Such replicas never register.
+            // Replicas whose replication strategy elects the master itself never register with the
+            // controller. So a group is self-electing if its replicas respond but none has
+            // registered.
             boolean isDecided = !group.registrations().isEmpty() || reports.isEmpty();
             groups.add(isDecided ? decided(group, reports) : selfElected(group, reports));
         }

@@ -53,8 +53,7 @@ final class TopicAssignment {
     }
 
     /**
-     * Plans the additions to and removals from broker groups for all topics that match the filter.
-     * Does not check for unconsumed messages.
+     * Plans the moves for all topics that match the filter. Does not check for unconsumed messages.
      */
     List<TopicMove> plan(Predicate<String> filter) {
         Map<String, Map<String, TopicConfig>> placement = new TreeMap<>();
@@ -73,8 +72,8 @@ final class TopicAssignment {
     }
 
     /**
-     * Plans the additions of one topic to broker groups and its removals from them. Each removal
-     * describes the messages that must be consumed first.
+     * Plans the moves for one topic. The {@code obstacle} of a removal describes the messages that
+     * must be consumed first.
      */
     List<TopicMove> plan(String topic) {
         return plan(topic, placement(topic))

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stores the metrics history in its own database. All values of one sample form one row of numbers.
- * A layout lists the series to which each number of a row belongs, and is stored once for all rows
- * that share it. A crash can lose the last minute. Thread-safe.
+ * Stores the metrics history in its own database. Each sample is stored as one row of numbers. The
+ * row refers to a layout, which lists the time series in the order of those numbers. Rows with the
+ * same series share one layout. A crash can lose the samples of the last minute. Thread-safe.
  */
 public final class HistoryStore implements AutoCloseable {
 

@@ -22,8 +22,8 @@ public final class LoadTable {
     static final int POLLED_MAX = 100;
 
     /**
-     * The number of polls after which the topics or groups to chart are selected again. It is high
-     * because each change of the selection makes {@link HistoryStore} write a new list of series.
+     * The number of polls between updates of the set of charted topics or groups. It is high
+     * because each change of that set makes {@link HistoryStore} write a new list of series.
      */
     private static final int POLLS_PER_SELECTION = 30;
 

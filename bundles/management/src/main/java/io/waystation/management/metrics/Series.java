@@ -16,8 +16,8 @@ public record Series(Measure measure, String of) implements Comparable<Series> {
             Comparator.comparing(Series::measure).thenComparing(Series::of);
 
     /**
-     * Parses the format of {@link #toString}. Returns empty for a measure that only another release
-     * defines.
+     * Parses the format of {@link #toString}. Returns empty if the measure is unknown to this
+     * release.
      */
     static Optional<Series> parse(String text) {
         int space = text.indexOf(' ');

@@ -16,8 +16,8 @@ final class TimelineBuilder {
     private static final double HUNDREDTHS = 100;
 
     /**
-     * A timeline omits its leading intervals if they have no samples, but it always covers at least
-     * 1/{@value} of the requested period.
+     * The divisor that gives a timeline's minimum length. Leading intervals without samples are
+     * trimmed, but at least 1/{@value} of the requested period is kept.
      */
     private static final int SHARE_MIN = 12;
 

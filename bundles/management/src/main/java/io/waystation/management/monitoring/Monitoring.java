@@ -95,8 +95,8 @@ public final class Monitoring {
             return Optional.of("The disk of this node has stalled");
         }
         for (BrokerGroup group : sample.groups()) {
-            // Without a controller, a group's members are unknown while its replica is unreachable.
-            // If it is the only group, assume that it belongs to this node.
+            // Without a controller, a group whose replica is unreachable has no known members. If
+            // it is the only group, assume that this node hosts it.
             boolean mayBeOwn =
                     group.members().contains(node)
                             || (group.members().isEmpty() && sample.groups().size() == 1);

@@ -20,10 +20,7 @@ public final class PluginActions {
     public static final Action RUN_PLUGIN_ACTION =
             Action.of("RUN_PLUGIN_ACTION", Role.OPERATOR).previewedBy(Role.OPERATOR);
 
-    /**
-     * The text with which a plugin describes the result of one of its actions, or of the action's
-     * preview.
-     */
+    /** The result of running or previewing a plugin action, as text from the plugin. */
     public record Outcome(String result) {}
 
     private final ActionContext context;

@@ -23,10 +23,7 @@ abstract class QuarantineScan implements Predicate<KeptMessage> {
         this.number = this.from;
     }
 
-    /**
-     * Returns the index of the message at which the caller must start passing messages to this
-     * scan.
-     */
+    /** Returns the index of the first message that the caller must pass to this scan. */
     final long first() {
         return from;
     }

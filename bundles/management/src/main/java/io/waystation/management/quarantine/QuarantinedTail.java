@@ -18,8 +18,10 @@ import java.util.List;
  * @param topics the topics of those messages, sorted by name
  * @param bytes the size of the entry's files
  * @param node the node that holds the entry
- * @param cause {@code truncated} for a tail; otherwise the event that took the store out of use
- * @param detail the reason, and why messages cannot be read; may be empty
+ * @param cause {@code truncated} for a log tail; for a store, the event that caused its quarantine,
+ *     such as {@code rebuilt} or {@code removed}
+ * @param detail explains why the data was quarantined, and why its messages are unreadable if they
+ *     are; may be empty
  */
 public record QuarantinedTail(
         String id,

@@ -43,9 +43,10 @@ public final class Quarantines {
     private final Supplier<Set<String>> nodes;
 
     /**
-     * The entries of all nodes that responded, those of this node first.
+     * The quarantine entries of all nodes that responded. This node's entries come first.
      *
-     * @param missingNodes the nodes whose quarantine is unknown, each followed by the reason
+     * @param missingNodes the nodes whose quarantine could not be listed; each element holds the
+     *     node's name and the reason
      */
     public record Overview(List<QuarantinedTail> entries, List<String> missingNodes) {}
 
@@ -185,8 +186,8 @@ public final class Quarantines {
 
     /**
      * Republishes one page of the JMS messages in a quarantine entry, starting at the given message
-     * index. Unlike for RocketMQ messages, there is no duplicate detection if the producer has
-     * already resent a message.
+     * index. A message that the producer has already resent is duplicated, because JMS messages
+     * lack the duplicate check that RocketMQ messages have.
      */
     @Endpoint(
             route = "POST /quarantine/{id}/republish-jms",

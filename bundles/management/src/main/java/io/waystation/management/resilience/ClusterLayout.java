@@ -59,10 +59,7 @@ public record ClusterLayout(List<Member> nodes, List<String> voters, List<GroupL
                 zones().values().stream().filter(zone -> !Collections.disjoint(zone, ids)).count();
     }
 
-    /**
-     * Returns how many of the given nodes remain if the zone that contains the largest number of
-     * them fails.
-     */
+    /** Returns how many of the given nodes survive the worst-case loss of one zone. */
     int survivors(Collection<String> ids) {
         return ids.size()
                 - zones().values().stream()

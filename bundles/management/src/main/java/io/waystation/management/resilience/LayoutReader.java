@@ -174,8 +174,9 @@ public final class LayoutReader {
         reported.values().forEach(options::putAll);
         options.putAll(reported.getOrDefault(group.master(), Map.of()));
         options.putAll(record.options());
-        // Use the replicas' reports to the controller to tell which are running, because replicas
-        // at a disaster-recovery mirror site do not register with the name servers.
+        // Determine which replicas are running from their reports to the controller. The name
+        // servers cannot be used, because replicas at a disaster-recovery mirror site do not
+        // register with them.
         List<String> inSync =
                 group.replicas().stream()
                         .filter(

@@ -14,11 +14,11 @@ import java.util.List;
 public record RepairPlan(
         List<Step> steps, boolean twoZones, String obstacle, ResilienceReport outcome) {
     /**
-     * One change of a repair.
+     * One step of a repair.
      *
      * @param group the broker group; empty for a change of the controller's voters
-     * @param setting {@code voters}, {@code master}, {@code inSync} (replicas catch up) or the name
-     *     of a group option
+     * @param setting what the step changes: {@code voters}, {@code master}, {@code inSync} or the
+     *     name of a group option. An {@code inSync} step waits for replicas to catch up
      */
     public record Step(String group, String setting, String before, String after) {
         static final String VOTERS = "voters";

@@ -49,8 +49,9 @@ final class RepairPlanner {
     }
 
     /**
-     * Returns whether a group spans exactly two zones and requires more than one. After the loss of
-     * a zone, the {@code belowMinZones} option decides whether such a group accepts writes.
+     * Returns whether a group spans exactly two zones and its {@code minZones} is greater than 1.
+     * After the loss of a zone, the {@code belowMinZones} option decides whether such a group
+     * accepts writes.
      */
     static boolean isInTwoZones(ClusterLayout layout, GroupLayout group) {
         return group.minZones() > 1 && layout.zoneCount(group.members()) == 2;

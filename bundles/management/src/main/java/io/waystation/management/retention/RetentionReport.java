@@ -6,17 +6,18 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * The state of retention on a broker group's master, and the effect of an operator's retention
- * actions.
+ * The retention state of a broker group's master, with previews of {@link RetentionActions#release}
+ * and {@link RetentionActions#resume}.
  *
  * @param diskPercent the master's disk usage
- * @param pauseLeftMs the uptime that remains until age retention resumes; 0 if it is not paused
+ * @param pauseLeftMs the remaining uptime until time-based retention resumes; 0 if it is not paused
  * @param unreadDeleted the total number of unread messages that the group has deleted
- * @param releasePosition the log position up to which a release would delete
- * @param releaseBytes the maximum disk space that a release would free; 0 without disk pressure
- * @param releaseUnread the number of unread messages that a release would delete
+ * @param releasePosition the log position up to which {@code release} would delete
+ * @param releaseBytes the maximum disk space that {@code release} would free; 0 without disk
+ *     pressure
+ * @param releaseUnread the number of unread messages that {@code release} would delete
  * @param releaseBacklogs the topics and consumer groups of those messages, as English text
- * @param resumeUnread the number of unread messages that resuming age retention would delete
+ * @param resumeUnread the number of unread messages that resuming time-based retention would delete
  * @param resumeBacklogs the topics and consumer groups of those messages, as English text
  */
 public record RetentionReport(

@@ -30,7 +30,10 @@ public final class ConsoleSynchronizer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleSynchronizer.class);
 
-    /** Maximum number of audit records of all nodes together. They take a few hundred megabytes. */
+    /**
+     * Maximum number of stored audit records, divided equally among the nodes' logs. This many
+     * records occupy a few hundred megabytes.
+     */
     private static final int AUDIT_RECORDS_MAX = 1_000_000;
 
     /**

@@ -33,8 +33,8 @@ final class DutyElection implements ChannelListener, AutoCloseable {
     }
 
     /**
-     * Returns whether another node takes precedence over this one in the election. That node's
-     * management service must be connected.
+     * Returns whether another node takes precedence over this one in the election. Call it only for
+     * a node whose management service is connected.
      */
     boolean yieldsTo(NodeId node) {
         // A node that does not serve node calls runs an older release. It must have a console,

@@ -60,8 +60,8 @@ record NodeLookup(Management.Settings settings, BundleContext context) {
     }
 
     /**
-     * Returns the OSGi services that indicate that a node role is ready. A role registers such a
-     * service when it becomes ready, and unregisters it when it no longer is.
+     * Returns the readiness services of a node role. A role keeps such an OSGi service registered
+     * for as long as it is ready.
      */
     private List<ServiceReference<?>> services(String role) {
         try {

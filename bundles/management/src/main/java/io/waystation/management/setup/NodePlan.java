@@ -189,7 +189,7 @@ record NodePlan(Map<String, String> now) {
         }
         settings.put("controller.voters", String.join(",", ids));
         // Assign every group to the first seed node, as a placeholder. The joining node needs only
-        // the groups' names until an operator adds replicas to it.
+        // the group names until an operator places replicas on that node.
         settings.put(
                 GROUPS,
                 String.join(

@@ -112,9 +112,9 @@ public final class NodeSetup {
     }
 
     /**
-     * Creates the cluster CA unless the node joins a cluster, and writes the settings for the next
-     * start. If that start fails, the node uses its previous settings and {@link #refusal} returns
-     * the reason.
+     * Writes the settings for the node's next start, and creates the cluster CA unless the node is
+     * joining a cluster. If that start fails, the node reverts to its previous settings and {@link
+     * #refusal} returns the reason.
      *
      * @throws ManagementException INVALID if the choice cannot be applied; nothing is changed then
      */

@@ -69,11 +69,12 @@ public final class H2Database implements AutoCloseable {
 
     /**
      * Opens or creates the database in a directory that only the node's user can access. A damaged
-     * file is renamed and replaced by an empty database, so that it does not stop the node.
+     * file is renamed and replaced by an empty database, so that the node can still start.
      *
-     * @param schema names the database file; its missing migrations are applied
-     * @param writeDelayMs how long a commit may stay in memory only; with 0, it is in the file when
-     *     the commit returns
+     * @param schema provides the name of the database file and the migrations; pending migrations
+     *     are applied
+     * @param writeDelayMs the maximum delay before a commit is written to the file; with 0, it is
+     *     written before the commit returns
      * @throws ManagementException FAILED if the file cannot be read or another process has locked
      *     it
      */

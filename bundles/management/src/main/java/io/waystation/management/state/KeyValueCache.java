@@ -180,8 +180,8 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Changes values for all consoles if possible. Without a controller leader, the change applies
-     * only on this node, until a leader responds again.
+     * Changes values for all consoles. If the controller has no leader, the change is applied only
+     * to this node's cache, and lasts until a leader is available again.
      */
     public void changeWithLocalFallback(Function<KeyValues, Map<String, String>> work) {
         try {
@@ -198,8 +198,8 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     /**
-     * Writes lost values back into this node's cache. In a cluster, they are kept only if the
-     * controller's store is completely empty.
+     * Restores lost values to this node's cache. In a cluster, this has a lasting effect only if
+     * the controller's store is empty.
      */
     public synchronized void restoreLocally(Map<String, String> values) {
         if (source.isEmpty() || current.revision() == 0) {

@@ -23,13 +23,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Deletes a broker group without losing an acknowledged message: the group first refuses new
- * messages, and only then is its backlog counted.
+ * Deletes a broker group without losing an acknowledged message. The group stops accepting messages
+ * before its backlog is counted.
  *
- * @param force whether unconsumed messages may be discarded. Even then, deletion is refused if the
- *     group reports JMS data, or if it is the designated group for JMS data and is unreachable. Any
- *     other unreachable group is deleted without a check. That produces a warning, because a
- *     restore or a disaster-recovery mirror may have put JMS data there
+ * <p>Even a forced deletion is rejected if the group reports JMS data, or if the group designated
+ * to store JMS data is unreachable. If any other group is unreachable, a forced deletion skips the
+ * checks and adds a warning, because a restore or a disaster-recovery mirror may have put JMS data
+ * there.
+ *
+ * @param force whether unconsumed messages may be discarded
  */
 record GroupDeletion(
         TopologyAccess access, Admin admin, Topics topics, String name, boolean force) {

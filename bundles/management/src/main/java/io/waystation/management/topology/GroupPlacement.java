@@ -100,9 +100,9 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
     }
 
     /**
-     * Returns a port offset for the group at which its members' ports are free. The member nodes
-     * are probed, because the topology does not list ports that other programs use, such as another
-     * site on the same host.
+     * Chooses a port offset for the group such that its ports are free on all member nodes. The
+     * nodes are probed, because the topology does not list ports that other programs use, such as
+     * another site on the same host.
      */
     private int freeOffset(GroupName group, List<NodeId> members) {
         int first = PortAllocator.allocate(state.topology(), group);

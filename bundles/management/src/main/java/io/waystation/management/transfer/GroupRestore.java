@@ -49,9 +49,9 @@ record GroupRestore(Controller controller) {
         }
         for (RestoredGroup group : RestoredGroup.read(file)) {
             Topology topology = controller.view().map(view -> view.state().topology()).orElse(null);
-            // Wait until the groups from the node settings exist, so that one of them, and not a
-            // restored group, is chosen to store the JMS data. The restored group's nodes must also
-            // have registered.
+            // Wait until the groups defined in the node settings exist, so that a restored group is
+            // not chosen to store the JMS data. Also wait until all member nodes of the restored
+            // group have registered.
             if (topology == null
                     || topology.jmsHome() == null
                     || !topology.nodes().keySet().containsAll(group.members())) {

@@ -36,9 +36,10 @@ public final class SettingsBackup {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsBackup.class);
 
     /**
-     * The keys that mark a backup as imported: this one for its key-value entries, the next one for
-     * its configuration document. Each value is the id of the importing cluster. Every restored
-     * node has the same backup files, so these markers are needed to prevent a second import.
+     * The key that marks a backup's key-value entries as imported. {@link #DOCUMENT_IMPORTED} does
+     * the same for its configuration document. The value of each marker is the id of the importing
+     * cluster. The markers prevent a second import, because every restored node has the same backup
+     * files.
      */
     private static final String VALUES_IMPORTED = "restored.values";
 
@@ -225,8 +226,8 @@ public final class SettingsBackup {
      * Imports the restored settings, unless this cluster has already done so.
      *
      * @return true if the import was already complete before this call. The call that performs the
-     *     import returns false, so that the brokers have until the next call to receive the
-     *     restored retention options
+     *     import returns false, which gives the brokers time to receive the restored retention
+     *     options before the next call
      */
     private boolean importOnce(BackupSettings restored, DocumentPart part, String cluster) {
         store.change(

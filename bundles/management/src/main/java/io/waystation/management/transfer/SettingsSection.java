@@ -22,7 +22,10 @@ enum SettingsSection {
         this.keys = keys;
     }
 
-    /** Returns this section's values. Failed sign-ins are counted per site and left out. */
+    /**
+     * Returns this section's values. Failed sign-in counts and lockouts are removed from accounts,
+     * because they are local to each site.
+     */
     Map<String, String> select(Map<String, String> all) {
         Map<String, String> selected = new TreeMap<>();
         all.forEach(

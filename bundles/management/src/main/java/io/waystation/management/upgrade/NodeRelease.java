@@ -6,8 +6,9 @@ import java.util.Map;
  * The release that a node runs and the one that it would run after a restart.
  *
  * @param running the running release; empty if the node does not respond
- * @param startedMs the start of its process, in epoch milliseconds; 0 if unknown
- * @param routes the master of each group according to the node's name server; empty if it has none
+ * @param startedMs the start time of the node's process, in epoch milliseconds; 0 if unknown
+ * @param routes the master of each group according to the node's name server; empty if the node
+ *     runs no name server
  * @param progress the state of the last rolling upgrade that this node has coordinated since it
  *     started
  */
