@@ -73,11 +73,12 @@ public final class Admin {
     }
 
     /**
-     * Returns a broker's runtime information plus its per-zone traffic in the last hour. This
-     * covers local-first topics, which keep traffic in the client's zone. Each additional entry
-     * maps {@code topic@zone} to the numbers of messages written and read. Waystation only.
+     * Returns a broker's runtime information together with its per-zone traffic in the last hour.
+     * Traffic is counted for local-first topics, which keep messages in the client's zone. Each
+     * traffic entry maps {@code topic@zone} to the numbers of messages written and read. Waystation
+     * only.
      *
-     * @param address {@code host:port}
+     * @param address the broker's address, as {@code host:port}
      */
     public Map<String, String> zoneTraffic(String address) {
         return runtime(
@@ -260,8 +261,8 @@ public final class Admin {
                                                     .add("topic", topic),
                                     response -> true));
         } catch (WaystationException e) {
-            // Ignore a "not supported" response. Such a name server learns of deleted topics from
-            // the brokers, so it does not need this request.
+            // Ignore a "not supported" response. A name server that does not support this request
+            // learns of deleted topics from the brokers.
             if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
             }

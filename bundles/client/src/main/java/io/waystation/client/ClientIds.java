@@ -9,9 +9,10 @@ import java.util.TimeZone;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Generates client ids and message ids. A message id has the format from which RocketMQ's tools
- * extract a timestamp: 32 hex characters that encode the address (4 bytes), the process id (2), a
- * random number (4), the milliseconds since the start of the month (4) and a counter (2).
+ * Generates client ids and message ids. Message ids use RocketMQ's format, so that its tools can
+ * extract their timestamp. A message id is 32 hex characters that encode the host address (4
+ * bytes), the process id (2 bytes), a random number (4 bytes), the milliseconds since the start of
+ * the month (4 bytes) and a counter (2 bytes).
  */
 final class ClientIds {
 

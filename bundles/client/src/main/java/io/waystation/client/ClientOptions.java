@@ -147,7 +147,10 @@ public final class ClientOptions {
         return callTimeoutMs;
     }
 
-    /** Returns the timeout of a call that needs a route lookup, a connection and a response. */
+    /**
+     * Returns the total timeout of a blocking call. It allows time to look up the route, to connect
+     * and to receive the response.
+     */
     long awaitMs() {
         return connectTimeoutMs + 2L * callTimeoutMs;
     }

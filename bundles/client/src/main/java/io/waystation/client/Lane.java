@@ -107,10 +107,9 @@ final class Lane {
     }
 
     /**
-     * Returns whether to delay the next batch so that more messages can join it. The batch is
-     * delayed while more messages are in flight than queued. The reason is that the senders of the
-     * in-flight messages are likely to send again as soon as they get their responses. The delay is
-     * limited to {@link #BATCH_FILL_WAIT_NS}.
+     * Returns whether to delay the next batch so that it can fill up. The batch is delayed while
+     * more messages are in flight than queued, because their senders are likely to send again as
+     * soon as they get a response. The delay is at most {@link #BATCH_FILL_WAIT_NS}.
      */
     private boolean shouldAwaitMoreMessages(PendingSend first) {
         if (first.unbatched
@@ -161,8 +160,8 @@ final class Lane {
     }
 
     /**
-     * Stops counting a batch as in flight after it has succeeded or failed, and dispatches the next
-     * batch.
+     * Removes a completed batch from the in-flight set, whether it succeeded or failed, and
+     * dispatches the batches that are ready.
      */
     void finished(SendBatch batch) {
         synchronized (this) {

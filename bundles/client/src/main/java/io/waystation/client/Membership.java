@@ -88,9 +88,9 @@ final class Membership {
     }
 
     /**
-     * Registers the handler of a producer group's transaction checks. From then on, heartbeats go
-     * to all masters. A broker may hold an unresolved transaction of the group even if this client
-     * never sends messages to it.
+     * Registers the handler for a producer group's transaction checks. Heartbeats are then sent to
+     * all masters, because any of them may hold an unresolved transaction of the group, even one
+     * that this client has never sent to.
      *
      * @throws IllegalStateException if the group already has a handler in this client
      */

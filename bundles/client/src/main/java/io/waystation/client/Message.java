@@ -86,8 +86,9 @@ public final class Message {
     }
 
     /**
-     * Returns a copy with an ordering key. Messages with the same key go to the same queue in
-     * order. Order is guaranteed per producer, while the topic's queue count is unchanged.
+     * Returns a copy with an ordering key. Messages with the same key are sent to the same queue,
+     * in order. The order is guaranteed only within one producer, and only as long as the topic's
+     * queue count does not change.
      */
     public Message withOrderingKey(String key) {
         Message message = with(PropertyName.SHARDING_KEY, key);
@@ -108,8 +109,8 @@ public final class Message {
     }
 
     /**
-     * Returns a copy that is delivered no earlier than a time, in epoch ms. A past time means no
-     * delay.
+     * Returns a copy that is not delivered before the given time, in epoch ms. If the time is in
+     * the past, the message is delivered without delay.
      */
     public Message withDeliveryTime(long epochMs) {
         return with(PropertyName.TIMER_DELIVER_MS, Long.toString(epochMs));

@@ -115,9 +115,9 @@ final class PopCalls {
     }
 
     /**
-     * Returns the receipt that is needed to acknowledge a popped message. A redelivered message
-     * normally carries its receipt in a property. For other messages, and if the property did not
-     * fit within the size limit, the receipt is built from the response header.
+     * Returns the receipt for acknowledging a popped message. A redelivered message carries its
+     * receipt in the {@code POP_CK} property, unless that would exceed the size limit of the
+     * properties. If the property is absent, the receipt is built from the response header.
      */
     private static PopCheck receipt(
             PopResponseHeader header, ReceivedMessage message, String retryMark) {

@@ -155,8 +155,8 @@ public final class PopConsumer implements AutoCloseable {
         }
 
         /**
-         * Returns the targets to poll: one for each subscribed topic and each broker group that has
-         * readable queues of it. The queue id of a target is {@code ALL_QUEUES}.
+         * Returns the targets to poll. For each subscribed topic, there is one target per broker
+         * group with readable queues. Every target has the queue id {@code ALL_QUEUES}.
          */
         private List<MessageQueue> sources() {
             checkOpen();

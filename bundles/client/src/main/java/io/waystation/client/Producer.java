@@ -69,10 +69,11 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends a message asynchronously. Blocks only while the buffer is full (see {@link
-     * ProducerOptions#whenFull}), and to fetch the route for a topic's first ordered message.
+     * Sends a message asynchronously. The call blocks in only two cases: while the buffer is full
+     * (see {@link ProducerOptions#whenFull}), and while the route is fetched for a topic's first
+     * ordered message.
      *
-     * @return a future that completes on a callback thread, at most 100 ms after the timeout
+     * @return a future that completes on a callback thread, at most 100 ms after the send timeout
      * @throws WaystationException if the message is invalid, the buffer is full or the producer is
      *     closed
      */

@@ -34,8 +34,8 @@ final class QueueReader {
     private static final long RETRY_SOON_MS = 50;
 
     /**
-     * The minimum duration of a pull that returns no messages. After a faster one the next pull is
-     * delayed, to avoid a busy loop.
+     * The minimum duration of a pull that returns no messages. If an empty pull returns sooner, the
+     * next pull is delayed to avoid a busy loop.
      */
     private static final long EMPTY_PULL_NS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 

@@ -77,9 +77,9 @@ final class TopicRoute {
     }
 
     /**
-     * Returns the queues with write permission in {@link #ORDER}, even if their broker group
-     * currently has no master. Ordering keys are mapped onto this list, so a key stays on the same
-     * queue during a failover.
+     * Returns the queues that have write permission, sorted by {@link #ORDER}. The list includes
+     * queues whose broker group currently has no master. Ordering keys are mapped onto this list,
+     * so a key stays on the same queue during a failover.
      */
     List<MessageQueue> permitted() {
         return Collections.unmodifiableList(permitted);

@@ -144,7 +144,9 @@ final class FakeCluster implements AutoCloseable {
         return "127.0.0.1:" + nameServer.address().getPort();
     }
 
-    /** Creates a client with timeouts long enough to survive a stalled machine. */
+    /**
+     * Creates a client whose timeouts are long enough not to expire on an overloaded test machine.
+     */
     Waystation client() {
         int timeoutMs = (int) TimeUnit.SECONDS.toMillis(WAIT_S);
         return client(
@@ -179,7 +181,7 @@ final class FakeCluster implements AutoCloseable {
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new AssertionError("not in time: " + description);
             }
-            // Parking leaves the CPU to the threads that the test waits for.
+            // Park instead of spinning, so that the threads under test get the CPU.
             LockSupport.parkNanos(POLL_NS);
         }
     }

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class FakeTransactions {
 
     /**
-     * The difference between a half message's log position and its index, so that tests detect a
-     * mix-up of the two.
+     * The constant that is added to a half message's index to get its log position. It makes the
+     * two values differ, so that a test fails if the client confuses them.
      */
     private static final long LOG_OFFSET = 1_000;
 

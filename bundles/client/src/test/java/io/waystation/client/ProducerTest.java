@@ -263,8 +263,9 @@ class ProducerTest {
             WaystationException e = failure(() -> producer.send(MESSAGE));
             while (e.failure() != Failure.UNAVAILABLE
                     && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(30)) {
-                // Try again: the previous send used the connection while it was closing, or timed
-                // out before it detected that the broker is unavailable.
+                // Retry until the failure is UNAVAILABLE. A send can fail differently if it uses
+                // the connection while that is closing, or if it times out before it detects that
+                // the broker is down.
                 e = failure(() -> producer.send(MESSAGE));
             }
             assertEquals(Failure.UNAVAILABLE, e.failure(), String.valueOf(e));

@@ -3,10 +3,10 @@ package io.waystation.spi;
 import java.util.regex.Pattern;
 
 /**
- * The name of a broker group: the replicas that hold the same log. RocketMQ clients know it as
- * {@code brokerName}.
+ * The name of a broker group, which is a set of replicas of the same log. RocketMQ clients call
+ * this name {@code brokerName}.
  *
- * @param value 1 to 64 letters, digits, {@code _ -}
+ * @param value 1 to 64 letters, digits, underscores or hyphens
  */
 public record GroupName(String value) implements Comparable<GroupName> {
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9_-]{1,64}");

@@ -3,9 +3,9 @@ package io.waystation.spi;
 import java.util.regex.Pattern;
 
 /**
- * The id of an installed appliance, unique within its cluster.
+ * The id of a node, unique within its cluster.
  *
- * @param value 1 to 64 letters, digits, {@code . _ -}
+ * @param value 1 to 64 letters, digits, dots, underscores or hyphens
  */
 public record NodeId(String value) implements Comparable<NodeId> {
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9._-]{1,64}");

@@ -62,11 +62,11 @@ public record Term(long value) implements Comparable<Term> {
 
     /**
      * Returns a term whose election number is far ahead of this one's. Use it for an election in
-     * which a missing replica may have seen later terms, so that no term is used twice. Those later
-     * terms may themselves have come from this method. The new election number is therefore also at
-     * least the number of seconds since the start of 2025.
+     * which an unreachable replica may have seen later terms, so that no term is used twice. Those
+     * terms may have skipped ahead too, so the new election number is also at least the number of
+     * seconds since the start of 2025.
      *
-     * @param wallMs the current time in milliseconds since 1970
+     * @param wallMs the current time in epoch ms
      */
     public Term skip(long wallMs) {
         long seconds = Math.min(wallMs / 1_000 - START_OF_2025_S, Integer.MAX_VALUE);

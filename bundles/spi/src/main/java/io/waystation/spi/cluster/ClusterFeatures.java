@@ -37,8 +37,9 @@ public interface ClusterFeatures {
     FeatureLevel level();
 
     /**
-     * Returns the cluster id; empty below feature level 2. The id changes in only one case: if an
-     * earlier release gave this node an id that differs from the controller's.
+     * Returns the cluster id, or empty below feature level 2. The id never changes, with one
+     * exception: an id that an earlier release assigned to this node is replaced if it differs from
+     * the controller's.
      */
     Optional<ClusterId> clusterId();
 
@@ -70,8 +71,8 @@ public interface ClusterFeatures {
      * Returns the standard error message for a feature that requires a higher feature level than
      * the active one.
      *
-     * @param feature the name of the feature, with which the message starts, such as {@code "A DR
-     *     link"}
+     * @param feature the feature's name, such as {@code "A DR link"}; it is used as the start of
+     *     the message
      */
     default String refusal(FeatureLevel required, String feature) {
         return feature

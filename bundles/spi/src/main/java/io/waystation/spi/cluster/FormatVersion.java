@@ -3,8 +3,8 @@ package io.waystation.spi.cluster;
 import io.waystation.spi.WaystationException;
 
 /**
- * Checks the format version of stored or received data, and distinguishes newer data from invalid
- * data.
+ * Checks the format version of stored or received data, so that data from a newer release is not
+ * reported as invalid.
  */
 public final class FormatVersion {
 

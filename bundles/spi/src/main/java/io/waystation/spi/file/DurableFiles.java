@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Replaces, renames and deletes files so that a crash or power failure at any step leaves either
- * the old or the new state. Every method blocks until its change is on the device. Thread-safe for
- * different paths; callers serialize changes to one path.
+ * Replaces, renames and deletes files atomically and durably. A crash or power failure at any step
+ * leaves either the old or the new state. Every method blocks until its change has been fsynced.
+ * Calls for different paths may run concurrently; callers must serialize changes to the same path.
  */
 public final class DurableFiles {
     private DurableFiles() {}

@@ -11,8 +11,8 @@ import java.util.Set;
 
 /**
  * A component that depends on the disk and stops serving if the disk stalls. Register it as an OSGi
- * service, so that the node monitors it. If the component makes no progress, the node hands its
- * roles, such as being a group's master, over to other nodes.
+ * service, so that the node monitors it. If the component stops making progress, the node transfers
+ * the component's roles, such as master of a broker group, to other nodes.
  *
  * <p>The component is polled twice a second, by one thread. Its methods must not block, log, or
  * take a lock that is held across I/O.

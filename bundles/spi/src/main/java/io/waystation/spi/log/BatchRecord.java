@@ -9,37 +9,40 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit of writing, replication and recovery: a header followed by entries, byte-identical on
- * every replica. Big-endian.
+ * A batch of log entries, which is the unit of writing, replication and recovery. A record is
+ * byte-identical on every replica. It consists of a header followed by the entries, and all numbers
+ * are big-endian:
  *
  * <pre>
- *  0 int32  length of the record, header included
- *  4 int8   format version (1)
- *  5 int8   flags (0)
- *  6 int16  length of the header (48)
- *  8 int64  position of its first byte in the log of the group
- * 16 int64  store time, ms since 1970, of every entry; never lower than that of the record before
- * 24 int32  count of entries
- * 28 int32  high half of the epoch id
- * 32 int64  kinds: bit k is set when there is an entry of kind k
- * 40 int32  low half of the epoch id
- * 44 int32  CRC-32C of bytes 0 to 43 and 48 to the end
- * 48        entries
+ * offset type   field
+ *  0     int32  record length, including the header
+ *  4     int8   format version (1)
+ *  5     int8   flags (0)
+ *  6     int16  header length (48)
+ *  8     int64  log position of the record's first byte
+ * 16     int64  store time of all entries, in epoch ms; never lower than the previous record's
+ * 24     int32  entry count
+ * 28     int32  high 32 bits of the epoch id
+ * 32     int64  bitmap of entry kinds; bit k is set if the record has an entry of kind k
+ * 40     int32  low 32 bits of the epoch id
+ * 44     int32  CRC-32C of the whole record, excluding this field
+ * 48            entries
  * </pre>
  *
- * An entry is
+ * <p>Each entry has this layout:
  *
  * <pre>
- *  0 int32  length of the entry, these 12 bytes included
- *  4 int8   kind
- *  5 int8   version of the kind
- *  6 int16  0
- *  8 int32  CRC-32C of bytes 0 to 7 and 12 to the end
- * 12        body
+ * offset type   field
+ *  0     int32  entry length, including the 12-byte entry header
+ *  4     int8   entry kind (see {@link EntryKind})
+ *  5     int8   format version of the body
+ *  6     int16  reserved (0)
+ *  8     int32  CRC-32C of the whole entry, excluding this field
+ * 12            body
  * </pre>
  *
- * An instance is a view of a buffer, whose position it never changes. It is as thread-safe as that
- * buffer.
+ * <p>An instance is a view of a buffer and never changes the buffer's position. It is thread-safe
+ * as long as the buffer's content is not modified.
  */
 public final class BatchRecord {
     public static final int HEADER_LENGTH = 48;

@@ -5,7 +5,7 @@ package io.waystation.spi.log;
  * package defines the layout of the kinds that the store indexes; the broker defines the others.
  */
 public final class EntryKind {
-    /** A message in its queue: {@link MessageEntry}. */
+    /** A message that is stored in a queue. {@link MessageEntry} describes its layout. */
     public static final int MESSAGE = 1;
 
     /** A topic was created or changed. */
@@ -14,7 +14,7 @@ public final class EntryKind {
     /** A consumer group was created or changed. */
     public static final int CONSUMER_GROUP = 3;
 
-    /** Consumer offsets that changed. */
+    /** A batch of changed consumer offsets. */
     public static final int CONSUMER_OFFSETS = 4;
 
     /** Allows the log to be deleted up to a given position. */
@@ -44,12 +44,12 @@ public final class EntryKind {
     public static final int POP_DELIVERY = 12;
 
     /**
-     * Messages that were delivered by POP were acknowledged, or were moved so that they can be
-     * retried.
+     * POP deliveries were completed: their messages were acknowledged, or moved to a retry or
+     * dead-letter topic.
      */
     public static final int POP_SETTLED = 13;
 
-    /** The invisibility timeout of a message that was delivered by POP was changed. */
+    /** The invisibility timeout of a POP delivery was changed. */
     public static final int POP_INVISIBLE = 14;
 
     /** A consumer group's request mode for a topic: pull or POP. */
@@ -62,39 +62,45 @@ public final class EntryKind {
     public static final int STRATEGY = 16;
 
     /**
-     * Marks a gap in log positions and queue offsets. A master writes it if its log may lack
-     * records that others have already seen, as after an unclean election. The record with this
-     * entry may start far beyond the end of the previous record. Afterwards, each queue's next
-     * offset is at least the position of this record. A message's offset never exceeds its
-     * position, so no position or offset of the missing records is reused. The entry has no body.
+     * Marks a gap in log positions and queue offsets. The entry has no body. A master writes it if
+     * its log may lack records that others have already seen, for example after an unclean
+     * election.
+     *
+     * <p>The record that contains this entry may start far beyond the end of the previous record.
+     * Each queue's next offset is then raised to at least this record's position. Because a
+     * message's offset never exceeds its log position, neither the positions nor the offsets of the
+     * missing records are reused.
      */
     public static final int HOLE = 17;
 
-    /** Changes of JMS destinations, messages, connections and transactions. Feature level 2. */
+    /**
+     * Changes to JMS destinations, messages, connections and transactions. Requires feature level
+     * 2.
+     */
     public static final int JMS_STATE = 24;
 
-    /** A JMS message, or a chunk of one. Feature level 2. */
+    /** A JMS message, or a chunk of one. Requires feature level 2. */
     public static final int JMS_PAYLOAD = 25;
 
     /**
      * Names the primary site of a group that is replicated to another site for disaster recovery.
-     * Feature level 2.
+     * Requires feature level 2.
      */
     public static final int SITE = 32;
 
     /**
      * A checkpoint of the retention state: the master's clock, whether retention is paused, and the
-     * retention counters. Feature level 2.
+     * retention counters. Requires feature level 2.
      */
     public static final int RETENTION = 40;
 
     /**
-     * Tracks which consumer offset resets the running consumers have adopted and which are still
-     * pending. Feature level 2.
+     * Tracks which consumer offset resets the running consumers have applied and which are still
+     * pending. Requires feature level 2.
      */
     public static final int OFFSET_RESET = 41;
 
-    /** A command for a state machine that is separate from the broker and keeps its own log. */
+    /** A command for a Raft state machine that keeps its own log, separate from the broker's. */
     public static final int COMMAND = 62;
 
     private EntryKind() {}

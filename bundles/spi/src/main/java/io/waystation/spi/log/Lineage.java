@@ -142,9 +142,9 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     }
 
     /**
-     * Returns the highest log position at which both lineages have an epoch boundary or their log
-     * end, and agree on the checksum of the preceding record. Returns 0 if there is no such
-     * position.
+     * Returns the highest boundary that both lineages share, or 0 if there is none. A boundary is
+     * the start of an epoch or the end of the log. It is shared if both its position and the
+     * checksum of the preceding record match.
      */
     private long lastCommonBoundary(Lineage other) {
         for (int own = epochs.size(); own >= 0; own--) {
@@ -170,11 +170,19 @@ public record Lineage(long logId, List<Epoch> epochs, long endPosition, int endC
     }
 
     /**
-     * Returns the stored and transmitted form, of at most 2,583 bytes. Big-endian:
+     * Encodes this lineage for storage or transmission, in at most 2,583 bytes. All numbers are
+     * big-endian:
      *
      * <pre>
-     * int8 version (1), int64 log id, int64 end position, int32 end checksum, int16 n,
-     * n times (int64 id, int64 start position, int32 previous checksum)
+     * int8   format version (1)
+     * int64  log id
+     * int64  end position
+     * int32  checksum of the last record
+     * int16  number of epochs
+     * for each epoch:
+     *   int64  epoch id
+     *   int64  start position
+     *   int32  checksum of the preceding record
      * </pre>
      */
     public byte[] encode() {

@@ -5,7 +5,8 @@ import io.waystation.spi.Term;
 import java.nio.ByteBuffer;
 
 /**
- * One entry of a strategy's log: a payload with the strategy's index and term.
+ * One entry in a replica's log. A frame wraps a payload with the index and term that the
+ * replication strategy assigned to it.
  *
  * @param index the sequence number, starting at 1, without gaps
  * @param term the term in which the frame was written; never lower than the previous frame's

@@ -13,7 +13,7 @@ public interface LogMeta {
     /**
      * Returns a stored value, or null if there is none.
      *
-     * @param name 1 to 64 letters, digits, {@code -}
+     * @param name the value's name, of 1 to 64 letters, digits or hyphens
      */
     byte @Nullable [] get(String name);
 

@@ -5,20 +5,23 @@ import io.waystation.spi.Check;
 import java.nio.ByteBuffer;
 
 /**
- * Layout of the body of a {@link EntryKind#MESSAGE} entry: the fields that the store indexes,
- * followed by the message in RocketMQ's stored format, so that responses can use slices of it.
+ * The layout of the body of a {@link EntryKind#MESSAGE} entry. The body starts with the fields that
+ * the store indexes. The message follows in RocketMQ's stored format, so that responses can use
+ * slices of it.
  *
  * <pre>
- *  0 int64    queue: the topic's number in this group's log, 32 bits, and the queue's, 32 bits
- *  8 int64    offset in the queue
- * 16 int32    hash of the tags, 0 without
- * 20 int16    count of keys, n
- * 22 int16    0
- * 24 int64[n] hashes of the keys under which it can be found
- *    ...      the stored message
+ * offset type     field
+ *  0     int64    queue key: topic number (high 32 bits) and queue id (low 32 bits)
+ *  8     int64    the message's offset in its queue
+ * 16     int32    tag hash; 0 if the message has no tag
+ * 20     int16    number of lookup keys (n)
+ * 22     int16    reserved (0)
+ * 24     int64[n] hashes of the lookup keys
+ * 24+8n           the stored message
  * </pre>
  *
- * A message's locator, the "physical offset" of the protocol, is the position of its entry.
+ * <p>The topic number identifies the topic within this broker group's log. The log position of the
+ * entry is the message's "physical offset" in RocketMQ's protocol.
  */
 public final class MessageEntry {
     public static final int VERSION = 1;

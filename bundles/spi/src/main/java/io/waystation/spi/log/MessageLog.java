@@ -55,9 +55,9 @@ public interface MessageLog {
     }
 
     /**
-     * Returns the index of the last frame known to be applied, or 0 if it is unknown. {@link
-     * #truncateSuffix} accepts no lower index. After a crash, this index can be higher than the
-     * store's applied index.
+     * Returns the index of the last frame that is known to have been applied to the store, or 0 if
+     * it is unknown. {@link #truncateSuffix} cannot truncate the log below this index. After a
+     * crash, it can be higher than the store's own applied index.
      */
     default long appliedIndex() {
         return 0;

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The desired state of a group whose replicas elect their master themselves. The group's
- * replication strategy works towards this state.
+ * The desired state of a group that elects its own master. The group's replication strategy
+ * reconciles the actual state with it.
  *
- * @param members the desired members, preferred master first
+ * @param members the desired members, with the preferred master first
  * @param drained nodes that should not be master if another node can take that role
- * @param options as in {@link GroupDecision}
+ * @param options the group's options from the cluster configuration, which override node settings
  * @param era the current strategy epoch
  */
 public record GroupWish(

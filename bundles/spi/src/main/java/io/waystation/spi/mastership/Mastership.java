@@ -52,12 +52,14 @@ public interface Mastership {
     void join(LogEnd end, Consumer<GroupDecision> decisions);
 
     /**
-     * Tells the controller whether this replica's log is verified. A log is verified if, since the
-     * replica started, it has been compared with a master's log and found to have all of that
-     * master's committed records. This matters because a disk can be rolled back to an older state.
-     * The controller elects an unverified replica only after every in-sync replica has reported, or
-     * after a timeout. Pass false before {@link #join}; a replica that never calls this method
-     * counts as verified.
+     * Reports to the controller whether this replica's log is verified. Verification guards against
+     * a disk that was rolled back to an older state. A log is verified once a comparison with a
+     * master's log, made since the replica started, shows that it has all of that master's
+     * committed records.
+     *
+     * <p>The controller elects an unverified replica only after every in-sync replica has reported,
+     * or after a timeout. Call this method with false before {@link #join}. A replica that never
+     * calls it counts as verified.
      */
     default void setVerified(boolean isVerified) {
         // The default implementation has no controller to notify.
@@ -90,23 +92,22 @@ public interface Mastership {
     long leaseUntilNs(Term term);
 
     /**
-     * Returns whether this master may acknowledge or commit records while its log ends at the given
-     * position. The position must not exceed the limit that the controller has reserved for the
-     * master, as known to a majority of the controller's voters. The controller uses that limit to
-     * estimate the data loss of an unclean election. Do not cache the result.
+     * Returns whether the given log end position is within the limit that the controller has
+     * reserved for this master. If it is not, the master must not acknowledge or commit records. A
+     * limit applies only once a majority of the controller's voters knows it. The controller uses
+     * the limit to estimate the data loss of an unclean election. Do not cache the result.
      */
     default boolean covers(Term term, long position) {
         return true;
     }
 
     /**
-     * Starts handing the master role over to an in-sync replica. A new {@link GroupDecision}
-     * reports success. If none arrives within two seconds, this replica continues as master. If the
-     * replicas {@linkplain #takeOrders elect their master themselves}, this replica is instructed
-     * to perform the hand-over.
+     * Starts transferring the master role to an in-sync replica. A new {@link GroupDecision}
+     * signals success. If none arrives within two seconds, this replica remains master. In a group
+     * that {@linkplain #takeOrders elects its own master}, the request is passed to {@link
+     * SelfElectedReplica#handOver} instead.
      *
-     * @return false if this replica is not a controller-elected master and its group does not elect
-     *     its own master
+     * @return false if the controller elects this group's master and this replica is not the master
      */
     default boolean handOver() {
         return false;
@@ -122,9 +123,9 @@ public interface Mastership {
     }
 
     /**
-     * Starts handing the master role over to an in-sync replica whose log has all of this master's
-     * records and more. A new {@link GroupDecision} reports success. If none arrives within two
-     * seconds, this replica continues as master. Idempotent.
+     * Starts transferring the master role to an in-sync replica whose log is ahead of this master's
+     * and contains all of its records. A new {@link GroupDecision} signals success. If none arrives
+     * within two seconds, this replica remains master. Idempotent.
      *
      * @param common the last frame that both logs have; this master's log must have no record after
      *     it

@@ -37,12 +37,12 @@ public interface MastershipProvider {
     }
 
     /**
-     * Subscribes to notifications about misplaced groups. A group is reported if the replicas that
-     * this node hosts do not match the group's desired members. The notification is repeated about
-     * once a second until they match. Call this method once.
+     * Subscribes to notifications of placement mismatches. A group is reported if the replicas on
+     * this node do not match the group's desired members. The notification is repeated about once a
+     * second until they match. Call this method once.
      *
-     * @param placements receives the desired members of each such group. It is called on any thread
-     *     and must not block
+     * @param placements receives the desired members of each reported group. It is called on any
+     *     thread and must not block
      */
     default void watch(Consumer<Placement> placements) {
         // The default implementation has no controller that supplies placements.

@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A master's request that the controller switch its group to another replication strategy, which
- * starts a new strategy epoch ({@link Era}).
+ * A master's request to the controller to switch its group to another replication strategy. The
+ * switch starts a new strategy epoch ({@link Era}).
  *
- * @param before the {@link Era#since} of the epoch that ends
+ * @param before identifies the current epoch by its {@link Era#since} term
  * @param term the master's term
- * @param end the last committed frame of the epoch that ends
+ * @param end the last committed frame of the current epoch
  * @param holders the replicas known to have that frame
  * @param strategy the name of the new strategy
- * @param isSelfElected whether the replicas elect their master themselves under the new strategy
+ * @param isSelfElected whether the replicas elect their own master under the new strategy
  */
 public record NextEra(
         Term before,

@@ -41,9 +41,10 @@ public interface QuorumRecovery {
     /**
      * The parameters of a recovery on the surviving node.
      *
-     * @param lost the nodes whose replicas are lost; null for all other voters
+     * @param lost the nodes whose replicas are lost; null means all voters except this node
      * @param settings the node's settings, by key
-     * @param timeMs the wall-clock time; of two recoveries, the later one takes precedence
+     * @param timeMs the wall-clock time of the recovery; if there are two recoveries, the later one
+     *     takes precedence
      */
     record Request(
             NodeId self,

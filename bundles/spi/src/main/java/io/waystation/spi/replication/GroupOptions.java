@@ -19,16 +19,16 @@ public record GroupOptions(int minInSync, BelowMinimum belowMinimum, int inSyncL
     public static final GroupOptions DEFAULT = new GroupOptions(2, BelowMinimum.REFUSE, 1000);
 
     /**
-     * The name of the group option that selects the replication strategy. A running strategy that
-     * {@linkplain ReplicationStrategy#canActAs can act as} another one reads this option to decide
-     * which durability guarantee to provide.
+     * The name of the group option that selects the replication strategy. If one implementation
+     * {@linkplain ReplicationStrategy#canActAs supports several strategies}, it reads this option
+     * to decide which durability guarantee to provide.
      */
     public static final String STRATEGY = "strategy";
 
-    /** The option for the maximum message age in hours; 0 is unlimited. */
+    /** The name of the group option for the maximum message age in hours; 0 means unlimited. */
     public static final String RETENTION_HOURS = "retentionHours";
 
-    /** The option for the maximum log size in bytes; 0 is unlimited. */
+    /** The name of the group option for the maximum log size in bytes; 0 means unlimited. */
     public static final String RETENTION_BYTES = "retentionBytes";
 
     private static final String MIN_IN_SYNC = "minInSync";

@@ -47,8 +47,8 @@ public interface Replica extends AutoCloseable {
      * @throws io.waystation.spi.WaystationException {@code RETRY} if writes are refused
      */
     default void checkWritable(Term term) {
-        // By default, committed records always have the promised durability, so there is nothing to
-        // check.
+        // The default accepts all writes. That is correct for a strategy whose committed records
+        // always meet its durability guarantee.
     }
 
     /** Handles a message from this group's replica on another node. */

@@ -50,8 +50,8 @@ public interface ReplicaListener {
 
     /**
      * Returns whether the broker has processed all calls of {@link #onMaster} and {@link #onSlave}.
-     * While this is false, the broker still acts on an outdated role. Any record that it proposes
-     * then belongs to this replica's previous period as master, even if the term is the same.
+     * Until it has, the broker acts on an outdated role. A record that it proposes during that time
+     * is left over from when this replica was last master, even if the term has not changed.
      */
     boolean isMastershipKnown();
 

@@ -21,10 +21,10 @@ public interface ReplicationStrategy {
     }
 
     /**
-     * Returns whether this strategy's running replicas can also provide the durability guarantee of
-     * the named strategy, when the group option {@link GroupOptions#STRATEGY} selects it. If they
-     * cannot, switching the group to the named strategy hands the log over to that strategy's own
-     * implementation.
+     * Returns whether this strategy's replicas can provide the durability guarantee of the named
+     * strategy while they keep running. If so, they provide it when the group option {@link
+     * GroupOptions#STRATEGY} selects that strategy. Otherwise, a switch to the named strategy
+     * transfers the log to that strategy's own implementation.
      */
     default boolean canActAs(String strategy) {
         return false;

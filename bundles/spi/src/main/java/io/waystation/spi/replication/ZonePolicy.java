@@ -16,11 +16,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The number of zones that must store a record before it is acknowledged. Immutable.
+ * The policy for how many zones must store a record before it is acknowledged. Immutable.
  *
- * @param minZones at least 1; with 1, zones are ignored
- * @param belowMinZones the master's behavior while fewer zones are in sync
- * @param zones the zone of each node; a node without an entry counts for no zone
+ * @param minZones the required number of zones, at least 1; a value of 1 disables the check
+ * @param belowMinZones the master's behavior while fewer zones have an in-sync replica
+ * @param zones the zone of each node; a node without an entry does not count towards any zone
  */
 public record ZonePolicy(int minZones, BelowMinimum belowMinZones, Map<NodeId, String> zones) {
     /** Name of the group option for {@link #minZones}. */

@@ -32,28 +32,28 @@ public record Setting(
         return new Setting(Scope.NODE, key, type, defaultValue.toString(), description);
     }
 
-    /** Declares an option of each broker group. */
+    /** Declares a setting that is configured per broker group. */
     public static Setting group(String key, ValueType type, String description) {
         return new Setting(Scope.GROUP, key, type, "", description);
     }
 
-    /** Declares the broker-group option that overrides this node setting. */
+    /** Declares a per-group setting that overrides this node setting. */
     public Setting perGroup(String option) {
         return perGroup(option, type);
     }
 
     /**
-     * Declares the broker-group option that overrides this node setting, with a value type that
-     * accepts fewer values than this setting's type.
+     * Declares a per-group setting that overrides this node setting and has a more restrictive
+     * value type.
      */
     public Setting perGroup(String option, ValueType narrower) {
         return group(option, narrower, description + " Overrides " + key + ".");
     }
 
     /**
-     * Converts a user's text to a value. The text is first parsed as written, so that secrets and
-     * paths can contain quotes and {@code #}. Only if that fails are quotes, comments and units
-     * interpreted.
+     * Parses user input into a value. The text is first parsed literally, so that secrets and paths
+     * can contain quotes and {@code #}. If that fails, it is parsed again with quotes and comments
+     * removed and units converted.
      *
      * @throws IllegalArgumentException with a message for the user, which never contains a secret
      */
@@ -100,9 +100,9 @@ public record Setting(
     }
 
     private String invalid(String text) {
-        // Omit the value from the error message if the setting is secret or if the text contains
-        // "secret". In the latter case, the line of a secret setting may have been joined to this
-        // setting's line by accident.
+        // Omit the value from the error message if the setting is secret. Also omit it if it
+        // contains "secret", because a missing line break may have appended a secret setting to
+        // this one.
         boolean hide = type.isSecret() || text.contains("secret");
         return key + " must be " + type.range() + (hide ? "" : ", not '" + text + "'");
     }

@@ -59,8 +59,8 @@ public final class SettingText {
         String bare = bare(text).replace('，', ',');
         String lowerCase = bare.toLowerCase(Locale.ROOT);
         return switch (setting.type()) {
-            // Do not strip a secret that begins with '#' as a comment. An invalid secret would
-            // otherwise become empty, which means that no secret is set.
+            // Do not treat a leading '#' in a secret as a comment. Otherwise an invalid secret
+            // would become empty and be accepted as "no secret".
             case ValueType.Secret _ -> text.startsWith("#") ? text : withoutComment(text);
             case ValueType.Flag _ ->
                     switch (lowerCase) {

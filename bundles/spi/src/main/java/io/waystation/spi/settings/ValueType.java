@@ -282,7 +282,10 @@ public interface ValueType {
         }
     }
 
-    /** {@code group@node+node} entries separated by commas; the value is a {@code String[]}. */
+    /**
+     * A comma-separated list of broker groups and their member nodes, each in the form {@code
+     * group@node1+node2}. The value is a {@code String[]}.
+     */
     record Groups() implements ValueType {
         @Override
         public Object parse(String text) {

@@ -43,7 +43,10 @@ public interface MirrorSeed {
     /** Marks the snapshot files in {@link #directory} as complete, and fsyncs them. */
     void stage(long snapshotId);
 
-    /** Deletes an incomplete or staged snapshot, because the replica has been promoted instead. */
+    /**
+     * Deletes an incomplete or staged snapshot. Called if the replica is promoted before the
+     * snapshot is installed.
+     */
     default void cancel() {}
 
     /** Closes the replica. Call it once all replicas of the site have staged the snapshot. */

@@ -72,8 +72,9 @@ public interface SiteAuthority {
     void permit(Permit permit);
 
     /**
-     * Lets a slave serve reads until its master's site lease expires. {@code untilNs} is that time
-     * on this node's monotonic clock.
+     * Allows a slave to serve reads until the site's lease, which its master holds, expires.
+     *
+     * @param untilNs the time at which the lease expires, on this node's monotonic clock
      */
     void permitReads(int epoch, long untilNs);
 
@@ -116,8 +117,8 @@ public interface SiteAuthority {
 
     /**
      * Promotes this site to primary, whatever its current role. The caller must ensure that the
-     * other site cannot write. The log skips ahead by a fixed number of positions for each step
-     * from its current epoch number to the new one. Nothing is skipped if an empty log starts its
+     * other site cannot write. The log continues after a gap, whose size is a fixed number of
+     * positions times the increase in the epoch number. There is no gap if an empty log starts its
      * first epoch.
      */
     default CompletableFuture<LogPoint> promote(Promotion promotion) {

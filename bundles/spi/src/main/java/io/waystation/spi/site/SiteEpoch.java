@@ -1,10 +1,13 @@
 package io.waystation.spi.site;
 
 /**
- * A period in which one site is the primary of a group. A record in the group's log starts it.
+ * A period during which one site is the primary of a broker group. Each epoch starts with a record
+ * in the group's log.
  *
- * @param logId chosen at random when the group is first linked; identifies the log at both sites
- * @param number starts at 1 and increases with every switchover and failover
+ * @param logId the id of the log at both sites, which is chosen at random when the group is first
+ *     linked to another site
+ * @param number the epoch number, which starts at 1 and increases with every switchover and
+ *     failover
  * @param primary the name of the site that may write
  * @param position the position of the record that starts this epoch
  * @param forkPosition the end of the log before that record; less than {@code position} after a

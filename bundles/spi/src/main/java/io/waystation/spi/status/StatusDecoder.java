@@ -94,8 +94,8 @@ record StatusDecoder(Map<String, String> table) {
     }
 
     /**
-     * Returns the first number in the value of a key. A rate is reported as one number per time
-     * window, so for a rate this returns the value over the shortest window.
+     * Returns the first of the space-separated numbers in a key's value. A rate has one number per
+     * time window, and the first is for the shortest window.
      */
     private double first(String key) {
         String value = table.getOrDefault(key, "").strip();

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Writes the manifest that covers all groups and the settings in a backup directory. Thread-safe;
- * methods block on the disk and throw a {@link io.waystation.spi.WaystationException} if it fails.
+ * Writes a backup's top-level manifest, which covers all of its broker groups and its settings.
+ * Thread-safe. The methods block on disk I/O, and throw a {@link
+ * io.waystation.spi.WaystationException} if the I/O fails.
  */
 @ProviderType
 public interface BackupSets {

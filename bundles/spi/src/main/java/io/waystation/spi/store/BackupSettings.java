@@ -27,12 +27,20 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The users and settings in a backup. They contain secrets. Immutable.
+ * The users and settings in a backup, including secrets. Immutable.
  *
- * <p>The file starts with a version (int8, 1), a flag for whether it has a passphrase (int8), a
- * salt (16 bytes) and a nonce (12 bytes). The rest is text in Java properties format, encrypted
- * with AES-GCM under a key derived with PBKDF2. Without a passphrase anyone can derive the key, so
- * the encryption only detects corruption.
+ * <p>The file starts with this header:
+ *
+ * <pre>
+ * int8      format version (1)
+ * int8      1 if the file is protected by a passphrase, otherwise 0
+ * 16 bytes  salt
+ * 12 bytes  nonce
+ * </pre>
+ *
+ * <p>The rest is text in Java properties format, encrypted with AES-GCM under a key derived with
+ * PBKDF2. Without a passphrase anyone can derive the key, so the encryption only detects
+ * corruption.
  *
  * @param values accounts, API tokens, client users and console settings
  * @param configuration the cluster's configuration document. Keys that name nodes are omitted,

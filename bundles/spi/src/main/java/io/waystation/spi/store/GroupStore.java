@@ -73,19 +73,21 @@ public interface GroupStore extends AutoCloseable {
 
     /**
      * Writes a consistent snapshot to a new directory while reads and writes continue. The
-     * directory can be opened as a store. Verifies all data first, and blocks until it is durable.
+     * directory can be opened as a store. This method verifies all data first, and blocks until the
+     * snapshot is durable.
      *
-     * @throws StoreDamagedException if the store is damaged
+     * @throws StoreDamagedException if the store is corrupt
      */
     void snapshot(Path directory);
 
     /**
      * Writes a self-contained backup to an empty or new directory while reads and writes continue.
-     * It shares no files with the store, and is valid only once its manifest is written, which
-     * happens last. Blocks until it is durable; only one backup runs at a time.
+     * The backup shares no files with the store. Its manifest is written last, and the backup is
+     * not valid without it. This method blocks until the backup is durable. Only one backup runs at
+     * a time.
      *
-     * @throws WaystationException ({@code ERROR}) if the directory is not empty, full or
-     *     unwritable; partial output is removed
+     * @throws WaystationException ({@code ERROR}) if the directory is not empty, is full or is not
+     *     writable; partial output is removed
      */
     BackupSummary backup(Path directory, BackupOrigin origin, BackupProgress progress);
 

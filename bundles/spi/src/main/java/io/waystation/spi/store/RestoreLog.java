@@ -24,12 +24,25 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The file {@code restore-log} in a restored store: frames that the broker appends and applies
- * before it first uses the store. Not thread-safe.
+ * Reads and writes the {@code restore-log} file of a restored store. The file holds the log frames
+ * that the broker must append and apply before it first uses the store. Not thread-safe.
  *
- * <p>Big-endian: version (int32, 1); for each frame 1 (int8), index and term (int64), kind (int8),
- * length (int32) and payload; finally 0 (int8) and the CRC-32C of all preceding bytes (int32).
- * Earlier releases neither write nor read the checksum.
+ * <p>The file has this layout, and all numbers are big-endian:
+ *
+ * <pre>
+ * int32  format version (1)
+ * for each frame:
+ *   int8   frame marker (1)
+ *   int64  index
+ *   int64  term
+ *   int8   frame kind
+ *   int32  payload length
+ *   bytes  payload
+ * int8   end marker (0)
+ * int32  CRC-32C of all preceding bytes
+ * </pre>
+ *
+ * <p>Earlier releases neither write nor read the checksum.
  */
 public final class RestoreLog {
     private static final String NAME = "restore-log";

@@ -34,9 +34,9 @@ public final class Pem {
     }
 
     /**
-     * Returns the certificates of a text, in order.
+     * Parses the certificates in PEM-encoded text, and returns them in order of appearance.
      *
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if one is damaged
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if a certificate is malformed
      */
     public static List<X509Certificate> certificates(String text) {
         return blocks(text).stream()
@@ -48,7 +48,7 @@ public final class Pem {
                 .toList();
     }
 
-    /** Returns certificates as PEM. */
+    /** Encodes the given certificates as PEM text. */
     public static String of(Collection<X509Certificate> certificates) {
         StringBuilder text = new StringBuilder();
         try {

@@ -54,9 +54,9 @@ public final class TlsContexts {
     }
 
     /**
-     * Returns a trust manager for the given certificates. If a peer presents one of them, it is
-     * accepted whatever its host name. Any other certificate is validated with the given ones as
-     * certificate authorities.
+     * Returns a trust manager for the given certificates. A peer that presents one of them is
+     * accepted without host name verification. Any other peer certificate is validated using the
+     * given certificates as trust anchors.
      */
     public static X509TrustManager trustManager(Supplier<List<X509Certificate>> trusted) {
         return new RotatingTrust(trusted);

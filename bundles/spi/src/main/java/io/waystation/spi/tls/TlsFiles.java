@@ -50,8 +50,8 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
      */
     public Content read(String setting) {
         try {
-            // Describe the password file for error messages. The name of its setting is that of the
-            // key store's setting, with the last part replaced by "passwordFile".
+            // Error messages name the password file and its setting. Derive that setting's key from
+            // the key store's by replacing the last segment with "passwordFile".
             String passwordSource =
                     setting.contains(".")
                             ? passwordFile
@@ -176,7 +176,8 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     }
 
     /**
-     * Decodes text, allowing for the byte-order mark of Windows tools and the UTF-16 of PowerShell.
+     * Decodes text as UTF-8, or as UTF-16 if it starts with a UTF-16 byte-order mark, as files
+     * written by PowerShell do. Removes the byte-order mark that Windows tools add.
      */
     private static String text(byte[] bytes) {
         boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;

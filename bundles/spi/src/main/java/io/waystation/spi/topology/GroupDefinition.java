@@ -25,8 +25,8 @@ public record GroupDefinition(
     /** Where a broker group was defined. The constant names are part of the stored format. */
     public enum Origin {
         /**
-         * The group was defined in the {@code broker.groups} setting. A node that lists the group
-         * there uses its own settings for it.
+         * The group was defined in the {@code broker.groups} setting. A node whose own {@code
+         * broker.groups} lists the group configures it from its local settings.
          */
         SETTINGS,
         /**

@@ -28,9 +28,9 @@ public record NodeInfo(
     public static final String BROKER_PORT = "broker.port";
 
     /**
-     * The amount that is added to a group's port offset if its port would collide with the
-     * transport port. It is large enough to move the port past the consecutive ports of all groups
-     * in {@code broker.groups}.
+     * The amount by which a group's port offset is increased if the group's port would collide with
+     * the transport port. It is large enough to skip the whole port range of the groups in {@code
+     * broker.groups}.
      */
     private static final int COLLISION_SHIFT = 100;
 
