@@ -179,7 +179,10 @@ final class ClusterFaultInjector {
                 (50 + random.nextInt(4000)) * MS, () -> from.forEach(other -> heal(node, other)));
     }
 
-    /** Partitions the node and the controller leader together from all other nodes. */
+    /**
+     * Partitions the node and the controller leader from all other nodes. The two stay connected to
+     * each other.
+     */
     private void partitionWithLeader(ClusterNode node) {
         NodeId leader = controller.leader();
         if (leader != null) {

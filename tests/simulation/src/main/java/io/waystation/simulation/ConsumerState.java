@@ -81,9 +81,9 @@ final class ConsumerState {
     }
 
     /**
-     * Allows the checks to accept a queue's minimum offset as the consumer offset in queues that
-     * have no consumer offset yet. Call this before a topic update. If the update adds queues, the
-     * broker initializes the offsets of the topic's consumer groups in each new queue.
+     * Relaxes the offset checks for queues that have no consumer offset yet, so that they also
+     * accept the queue's minimum offset. Must be called before a topic update, because the broker
+     * initializes the offsets of the topic's consumer groups in each added queue.
      */
     void allowStartInAddedQueues() {
         List<Key> consumed =

@@ -59,8 +59,8 @@ final class Incarnation
                     new GroupSetup.Transactions(50, 100, CHECKS_MAX, HALF_AGE_MS_MAX));
 
     /**
-     * The period of the simulated producers' availability cycle. Producers are reachable for two
-     * periods and unreachable for the third.
+     * The length of one phase of the simulated producers' availability. Producers are repeatedly
+     * reachable for two phases and unreachable for one.
      */
     private static final long PRODUCER_PERIOD_NS = 500_000_000;
 

@@ -51,9 +51,10 @@ final class LossCheck {
     }
 
     /**
-     * Records an estimate of message loss that was shown to an operator. If there are several
-     * estimates for the same candidate and version of the group's controller record, the actual
-     * loss is compared with the lowest.
+     * Records a message loss estimate that was shown to an operator. The actual loss is compared
+     * with the lowest estimate for the same candidate and version.
+     *
+     * @param version the version of the group's record in the controller
      */
     void recordEstimate(long version, NodeId candidate, LossEstimate loss) {
         estimates.merge(new EstimateKey(version, candidate), loss.messagesMax(), Math::min);
@@ -80,8 +81,8 @@ final class LossCheck {
     }
 
     /**
-     * Returns whether the term follows an unclean election after which no replica has committed
-     * yet. Until one does, it is unknown which log survives.
+     * Returns whether the term belongs to an unclean election that has had no commit yet. The first
+     * commit determines which replica's log survives.
      */
     boolean isUndecided(Term term) {
         return term.generation() > generation;
@@ -106,9 +107,9 @@ final class LossCheck {
         Set<Long> lost = new HashSet<>();
         acknowledged.forEach(
                 (number, term) -> {
-                    // A message can count as lost in this election only if it was committed, or was
-                    // acknowledged by the most recent master. The fate of earlier masters'
-                    // uncommitted messages was decided at earlier elections.
+                    // Count only messages that were committed, or that the most recent master
+                    // acknowledged. Uncommitted messages of earlier masters were already kept or
+                    // lost in earlier elections.
                     if (oracle.isStored(number) || term.equals(termBeforeElection)) {
                         lost.add(number);
                     }

@@ -333,8 +333,8 @@ final class PopConsumers {
                 }
             }
             loop.runUntil(loop.nowNs() + ROUND_NS);
-            // A polling round in which a delivery's invisible time expired does not count as idle.
-            // That message will be redelivered, which takes several attempts on a full disk.
+            // The round is not idle if an invisible time expired, because that message is still to
+            // be redelivered. Redelivery takes several attempts on a full disk.
             boolean isQuiet =
                     received[0] == 0
                             && expirations == expired

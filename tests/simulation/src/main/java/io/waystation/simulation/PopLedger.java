@@ -32,7 +32,7 @@ final class PopLedger {
     private long lastCopy = 1L << 40;
     private int timesSettled;
 
-    /** POP deliveries made before this time are known to have been written to the broker's log. */
+    /** All POP deliveries before this time are known to be in the broker's log. */
     private long loggedNs = Long.MIN_VALUE;
 
     /** Identifies a message within one consumer group. */

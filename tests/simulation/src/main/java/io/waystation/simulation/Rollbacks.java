@@ -49,7 +49,7 @@ final class Rollbacks {
 
     /**
      * Crashes the given nodes and restores an outdated copy of one node's disk. That node restarts
-     * first. The others restart before the controller's timeout for waiting for them expires.
+     * first. The others restart while the controller is still waiting for them.
      */
     private void rollBack(ClusterNode node, List<ClusterNode> crashing) {
         crashing.forEach(each -> nodeControl.crash(each, random.nextBoolean()));

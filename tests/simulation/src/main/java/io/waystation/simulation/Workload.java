@@ -48,8 +48,8 @@ final class Workload {
     }
 
     /**
-     * Submits a send or an offset update. Runs with unclean elections use only these two commands,
-     * because their checks remain valid under any master.
+     * Submits a send or an offset update. Simulations with unclean elections are limited to these
+     * two commands, because their results can be verified regardless of which replica is elected.
      */
     void submitSimpleCommand(GroupEngine engine, SendProbe.Check check) {
         if (random.nextInt(5) == 0) {

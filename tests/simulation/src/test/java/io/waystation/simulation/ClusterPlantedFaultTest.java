@@ -89,8 +89,8 @@ class ClusterPlantedFaultTest {
     }
 
     /**
-     * A deliberately faulty mastership that treats a requested in-sync set as confirmed without
-     * waiting for the controller.
+     * A deliberately faulty {@link Mastership} that applies an in-sync set change before the
+     * controller has confirmed it.
      */
     private static final class UnconfirmedInSyncMastership extends ProxyMastership {
         private Consumer<GroupDecision> replica = decision -> {};
@@ -360,7 +360,7 @@ class ClusterPlantedFaultTest {
     }
 
     /**
-     * Returns a fault injection that alters the controller's decisions before the replicas receive
+     * Returns an injected bug that alters the controller's decisions before the replicas receive
      * them.
      */
     private static ClusterFaults alteringDecisions(

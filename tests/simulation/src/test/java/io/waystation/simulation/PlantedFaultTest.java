@@ -118,8 +118,8 @@ class PlantedFaultTest {
     }
 
     /**
-     * A deliberately faulty listener that hides every mastership change after the first election
-     * from the broker.
+     * A deliberately faulty listener that notifies the broker of the first election only, and drops
+     * all later role changes.
      */
     private static final class StepDownHidingListener extends ProxyListener {
         private Term currentTerm = Term.NONE;

@@ -139,7 +139,10 @@ public abstract class ClientTest {
                 .orElseThrow();
     }
 
-    /** Sends {@code count} messages to one queue in order, with the numbers from 0 as bodies. */
+    /**
+     * Sends {@code count} messages to one queue in order. Their bodies are the numbers 0 to {@code
+     * count - 1}.
+     */
     protected final void fill(RocketClient client, QueueRef queue, String tag, int count) {
         Producer producer = client.producer("P-fill-" + group);
         for (String body : numbers(0, count)) {

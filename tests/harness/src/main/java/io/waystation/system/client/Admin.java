@@ -27,8 +27,8 @@ public interface Admin extends AutoCloseable {
     void putTopic(String brokerAddress, String topic, int queues, int permission);
 
     /**
-     * Makes a consumer group consume a topic in POP mode, in which the broker tracks each delivery,
-     * instead of pull mode. Requires a 5.x client.
+     * Switches a consumer group from pull mode to POP mode for a topic. In POP mode, the broker
+     * tracks each delivery. Requires a 5.x client.
      */
     void enablePop(String brokerAddress, String topic, String group);
 

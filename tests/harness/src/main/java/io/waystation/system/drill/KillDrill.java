@@ -35,8 +35,8 @@ import java.util.random.RandomGeneratorFactory;
  */
 public final class KillDrill {
     /**
-     * The interval between the consumer's offset commits. The drill tolerates a committed offset
-     * moving backwards by at most the number of messages consumed in one interval.
+     * The interval between the consumer's offset commits. {@link OffsetTimeline} uses it to limit
+     * how far a committed offset may move backwards.
      */
     public static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 

@@ -25,8 +25,8 @@ public final class LocalSites implements AutoCloseable {
     }
 
     /**
-     * Starts both sites, and returns the name server addresses that the start command prints in its
-     * READY line.
+     * Starts both sites with {@code local-cluster start}, and returns the name server addresses
+     * that the command prints.
      */
     public String start(String options) {
         String output = cluster("start --sites 2 --timeout 280 " + options);
@@ -61,8 +61,8 @@ public final class LocalSites implements AutoCloseable {
     }
 
     /**
-     * Waits until the node's {@code dr status} output shows the given primary site, the given state
-     * of the link between the sites, and no replication lag for every broker group.
+     * Waits until {@code dr status} on the node reports, for every broker group, the given primary
+     * site, the given link state and zero replication lag.
      */
     public void await(String node, String primary, String state) {
         Awaitility.await()

@@ -32,9 +32,11 @@ public final class OffsetTimeline {
     private record Kill(long fromNs, long toNs) {}
 
     /**
-     * Records a committed offset, with the times at which the offset query was sent and answered.
-     * The sample's age is measured from the response, so that a slow response cannot cause a false
-     * violation.
+     * Records a sample of a committed offset.
+     *
+     * @param fromNs the time at which the offset query was sent
+     * @param toNs the time at which the response arrived. The sample's age is measured from this
+     *     time, so that a slow response cannot cause a false violation.
      */
     public synchronized void sample(QueueRef queue, long fromNs, long toNs, long offset) {
         samples.add(new Sample(queue, fromNs, toNs, offset));
@@ -53,8 +55,8 @@ public final class OffsetTimeline {
     }
 
     /**
-     * Returns a violation for each queue whose committed offset moved backwards by more than the
-     * progress of one commit interval.
+     * Returns a violation for each queue whose committed offset moved too far backwards. The limit
+     * is the number of messages consumed in the last commit interval.
      */
     public synchronized List<String> check(Duration commitInterval) {
         Map<QueueRef, List<Sample>> queues =

@@ -17,7 +17,8 @@ final class Payload {
     }
 
     /**
-     * Returns the body for a key: the key, followed by pseudo-random letters that the key seeds.
+     * Returns the body for a key: the key followed by pseudo-random letters. The key's hash code is
+     * the random seed.
      */
     static String body(String key) {
         RandomGenerator random = RANDOM.create(key.hashCode());

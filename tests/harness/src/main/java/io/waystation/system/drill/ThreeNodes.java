@@ -152,8 +152,8 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Waits until every replica that the cluster was created with replicates from its master. Then
-     * waits until the given node reports all broker groups as {@linkplain #awaitStable stable}.
+     * Waits until all initial replicas are in sync and the given node reports every broker group as
+     * {@linkplain #awaitStable stable}.
      */
     public void awaitInSync(String node) {
         cluster.awaitInSync(LIMIT);

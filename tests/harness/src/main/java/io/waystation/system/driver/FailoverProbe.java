@@ -29,8 +29,9 @@ public final class FailoverProbe {
         DefaultMQPushConsumer consumer = startConsumer(arguments[0], topic);
         DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers");
         producer.setNamesrvAddr(arguments[0]);
-        // A distinct instance name gives the producer its own connections. On a shared connection,
-        // the producer's sends would detect a dead connection on the consumer's behalf.
+        // A distinct instance name gives the producer its own connections. If it shared the
+        // consumer's connection, a failed send would detect a dead connection earlier than the
+        // consumer alone would.
         producer.setInstanceName("producer");
         producer.start();
         for (int i = 0; i < SENDS; i++) {

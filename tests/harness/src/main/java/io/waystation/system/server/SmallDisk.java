@@ -62,7 +62,7 @@ public final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Returns the words to prepend to a command so that it runs in the disk's mount namespace. */
+    /** Returns the {@code nsenter} prefix that runs a command in the disk's mount namespace. */
     public List<String> commandPrefix() {
         return List.of(
                 "nsenter",

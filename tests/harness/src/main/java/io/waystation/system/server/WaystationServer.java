@@ -47,8 +47,8 @@ final class WaystationServer implements MessageServer {
     private final int nameServerPort = FreePorts.allocate(4);
 
     /**
-     * The broker port. The gap above the name server port leaves room for RocketMQ's VIP channel,
-     * which uses the broker port minus 2.
+     * The broker port. The offset of 3 leaves a free port for RocketMQ's VIP channel, which uses
+     * the broker port minus 2.
      */
     private final int brokerPort = nameServerPort + 3;
 

@@ -31,9 +31,9 @@ final class SimulatedVoter implements VoterPorts, Membership {
     private final SimulatedController controller;
     private final DriftingClock clock;
 
-    // These fields model the voter's disk. They hold the applied controller state and, for each
-    // broker group, the version of the group's record at which the voter agreed to a master
-    // election.
+    // These fields model the voter's disk. They hold the applied controller state and the elections
+    // that the voter agreed to. Each agreement is stored as the version of the broker group's
+    // record.
     private ControllerState state = ControllerState.EMPTY;
     private int applied;
     private final Map<GroupName, Long> agreed = new TreeMap<>();

@@ -261,7 +261,8 @@ final class DelayedReplica implements Replica {
     }
 
     /**
-     * Wins an election and appends the first frame of the new term, which commits the existing log.
+     * Simulates winning an election, and appends a no-op frame in the new term. Committing that
+     * frame also commits all earlier frames.
      */
     private void winElection() {
         truncateTail();

@@ -55,14 +55,14 @@ public final class SimulatedStores implements GroupStoreProvider {
         Check.that(removed == null || !removed.isOpen, "%s is wiped while it is open", directory);
     }
 
-    /** Copies a disk as it is now, replacing an earlier copy. */
+    /** Copies the current content of a disk to another directory, replacing any disk there. */
     public void copy(Path from, Path to) {
         disks.put(to, disks.getOrDefault(from, new SimulatedDisk()).snapshot());
     }
 
     /**
-     * Returns the term of the frame at an index, or null if no frame there is guaranteed to survive
-     * a crash.
+     * Returns the term of the frame at an index, or null if that frame is missing or not yet
+     * durable.
      */
     public @Nullable Term durableTerm(Path directory, long index) {
         SimulatedDisk disk = disks.get(directory);

@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
  * A frame on the simulated disk.
  *
  * @param number the append sequence number, which is never reused
- * @param position the position at which the frame's record starts, or would start if it had one
+ * @param position the log position at which the frame starts; only frames that contain a record
+ *     advance the position
  */
 @SuppressWarnings("ArrayRecordComponent") // The array component is safe, because equals() is never
 // called on this record.

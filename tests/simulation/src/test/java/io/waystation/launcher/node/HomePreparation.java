@@ -6,8 +6,8 @@ import io.waystation.launcher.home.Home;
 import java.io.IOException;
 
 /**
- * Gives tests in other packages access to the launcher's startup step that restores a requested
- * backup into a node's home directory.
+ * Exposes {@link PendingRestore} to tests in other packages. The launcher runs that step at startup
+ * if a restore from a backup was requested.
  */
 public final class HomePreparation {
     private HomePreparation() {}

@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests when a replica may mark a truncated log tail as containing no acknowledged messages. It may
- * do so only if the election provably lost no messages and the tail was written in the previous
- * term.
+ * Tests the conditions under which a replica may assume that a truncated log tail contains no
+ * acknowledged messages. The election must be provably lossless, and the tail must be from the
+ * previous term.
  */
 class SuccessionTest {
     private static final GroupDecision BEFORE = decision(1, TERM_2, "sync", A, B);

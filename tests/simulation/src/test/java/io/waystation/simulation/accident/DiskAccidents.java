@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Injects disk faults into nodes, and records in the {@link MessageLedger} which messages lost
- * their last copy.
+ * Injects disk faults into nodes. If a fault destroys the last copy of a message, records that in
+ * the {@link MessageLedger}.
  */
 final class DiskAccidents {
     private final Deployment deployment;
@@ -109,9 +109,9 @@ final class DiskAccidents {
     }
 
     /**
-     * Kills the nodes and applies a change that destroys data on their disks. Messages whose last
-     * copy this change removes are exempted from the message loss check. Messages that were lost
-     * earlier still fail the test.
+     * Kills the nodes and applies a change that destroys data on their disks. If the change
+     * destroys the last copy of a message, the message loss check ignores that message. Messages
+     * that were lost earlier still fail the test.
      */
     private void destroy(List<String> nodes, Executable change) throws Throwable {
         deployment.kill(nodes);

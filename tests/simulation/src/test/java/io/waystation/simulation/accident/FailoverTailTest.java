@@ -126,9 +126,8 @@ final class FailoverTailTest {
             assertEquals(1, entries.path(0).path("messages").asLong());
             assertEquals(detail, entries.path(0).path("detail").asText());
 
-            // Add a second quarantine entry so that the quarantine alarm is raised in every case.
-            // The number of entries that the alarm reports then shows whether it counts the
-            // truncated log tail.
+            // Add an unrelated quarantine entry, so that the quarantine alarm is always raised. The
+            // alarm's entry count then shows whether the truncated log tail is included.
             cluster.node(master).stop();
             Path groups = cluster.node(master).data().resolve("groups");
             Files.createDirectories(groups.resolve("old.damaged-1/state"));

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Corrupts one file of a stopped node. The seed selects the file and the byte position. */
 record FileDamage(Target target, Effect effect, int seed) {
@@ -25,7 +24,10 @@ record FileDamage(Target target, Effect effect, int seed) {
         GROUP("groups/.*"),
         VOTER("controller/.*"),
         OTHER(".*"),
-        /** One file of {@link #OTHER}, for written scenarios. The generator does not select it. */
+        /**
+         * The {@code restored-settings} file, which belongs to the category {@link #OTHER}. Only
+         * predefined scenarios use this target; {@link ScenarioGenerator} never selects it.
+         */
         RESTORED_SETTINGS("restored-settings");
 
         static final List<Target> CATEGORIES = List.of(JOURNAL, SEGMENT, GROUP, VOTER, OTHER);
@@ -42,8 +44,8 @@ record FileDamage(Target target, Effect effect, int seed) {
 
         private static Target of(String path) {
             if (path.endsWith("lock.mdb")) {
-                // Lock files do not count as store files. LMDB rewrites them, so damaging them has
-                // no effect and would waste half of the store faults.
+                // Exclude lock files from the store categories. LMDB rewrites them, so half of the
+                // faults injected into a store would otherwise have no effect.
                 return OTHER;
             }
             return CATEGORIES.stream()

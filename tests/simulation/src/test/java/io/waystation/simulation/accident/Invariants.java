@@ -58,9 +58,10 @@ record Invariants(Deployment deployment, MessageLedger ledger, Transcript transc
     }
 
     /**
-     * Checks that one node of three never acknowledges sends while the other two are down. That
-     * would happen if the node had created a second cluster. The check skips {@code async}, whose
-     * master may acknowledge alone until its lease expires.
+     * Checks that a node of a three-node cluster never acknowledges sends while the other two are
+     * down. Such an acknowledgement would indicate that the node has formed a second cluster. The
+     * check is skipped for {@code async}, where a master may acknowledge without its slaves until
+     * its lease expires.
      */
     void checkNoNodeWritesAlone(long sinceNs) {
         Layout layout = deployment.layout;

@@ -106,8 +106,8 @@ final class MessageLedger {
     }
 
     /**
-     * Searches for evidence that both sites accepted writes at the same time. The evidence is one
-     * site acknowledging sends both before and after the other did, within one lease duration and
+     * Searches for a split brain, in which both sites accepted writes at the same time. It is
+     * detected as three acknowledgements in the site order A, B, A, within one lease duration and
      * with no operator command in between.
      */
     synchronized Optional<String> findOverlappingSites() {

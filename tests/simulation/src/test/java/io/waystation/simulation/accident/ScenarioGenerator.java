@@ -54,8 +54,8 @@ final class ScenarioGenerator {
     private static final int SEND_MS = 2_500;
 
     /**
-     * The broker startup delay that simulates a slow node. It is longer than electing a controller
-     * leader and a master takes.
+     * The broker startup delay that simulates a slow node. It exceeds the time needed to elect a
+     * controller leader and a master.
      */
     private static final int SLOW_START_MS = 3_000;
 

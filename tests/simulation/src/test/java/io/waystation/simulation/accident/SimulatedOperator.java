@@ -260,7 +260,10 @@ final class SimulatedOperator {
         }
     }
 
-    /** Resets a node whose cluster id, according to the alarms, differs from the majority's. */
+    /**
+     * Resets a node if the alarms show that its cluster id differs from that of the majority.
+     * Returns whether a node was reset.
+     */
     private boolean resetForeignNode(String site) throws Exception {
         Map<String, String> ids = new HashMap<>();
         for (String node : deployment.running(layout.nodes(site))) {
@@ -303,8 +306,8 @@ final class SimulatedOperator {
     }
 
     /**
-     * Stops the site's nodes, and restores the controller quorum by running the recovery on the
-     * first node whose controller voter data has survived.
+     * Stops the site's nodes and restores the controller quorum. Tries {@code cluster recover} on
+     * each node in turn until it succeeds, which requires intact controller voter data.
      */
     private void recoverQuorum(String site) throws Exception {
         for (String node : layout.nodes(site)) {

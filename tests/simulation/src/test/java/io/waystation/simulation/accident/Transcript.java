@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The events and node log lines of a run, each stamped with the time since its start. Thread-safe.
+ * Records the events and node log lines of a scenario run, with timestamps relative to the start of
+ * the run. Thread-safe.
  */
 final class Transcript {
     private static final int LOG_LINES_MAX = 50_000;

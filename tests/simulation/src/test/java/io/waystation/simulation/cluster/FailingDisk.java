@@ -40,8 +40,8 @@ final class FailingDisk implements GroupStoreProvider {
     }
 
     /**
-     * Makes the next log append store a record that {@code change} has altered, while still
-     * reporting success.
+     * Silently corrupts the next appended record by applying {@code change} to it. The append still
+     * reports success.
      */
     void corruptNextRecord(UnaryOperator<LogFrame> change) {
         corruption.set(change);

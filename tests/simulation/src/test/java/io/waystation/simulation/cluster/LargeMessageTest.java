@@ -61,8 +61,8 @@ final class LargeMessageTest {
     }
 
     /**
-     * Builds a batch of less than 4 MiB on the wire. With 77-byte bodies, the keys and the topic
-     * name expand it to 16 MiB in the log.
+     * Builds a batch that is smaller than 4 MiB on the wire. In the log, the keys and the topic
+     * name add overhead to each message, so a batch with 77-byte bodies takes 16 MiB.
      */
     private static byte[] batch(int bodyBytes) {
         String keys =

@@ -318,7 +318,7 @@ final class LinkedSite implements AutoCloseable {
                 .list().stream().mapToLong(tail -> tail.messages()).sum();
     }
 
-    /** Returns the replaced stores that a node keeps in quarantine. */
+    /** Returns the stores that a node quarantined when they were replaced. */
     List<RetainedStore> retained(NodeId node) {
         return RetainedStores.beside(directory(node)).list();
     }

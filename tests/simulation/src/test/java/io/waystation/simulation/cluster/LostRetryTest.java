@@ -121,7 +121,7 @@ class LostRetryTest {
                 }
             }
             // Wait until the new master is writable. It refuses writes until the controller has
-            // raised the highest log position that it may use.
+            // raised its reserved position limit (the highest log position that it may use).
             operator.send(TOPIC, "writable", 1);
             try (RawClient consumer = new RawClient(brokers.broker(n3).endpoint())) {
                 assertEquals(5, tools.puller("C").committed(QUEUE).orElseThrow());

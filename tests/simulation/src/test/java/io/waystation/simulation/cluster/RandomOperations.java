@@ -150,8 +150,8 @@ final class RandomOperations {
     }
 
     /**
-     * Runs an action under load, except with the {@code async} strategy, where losing the master
-     * may lose any in-flight send.
+     * Runs an action while a producer sends. With the {@code async} strategy, runs it without load,
+     * because a master failure may lose any in-flight send.
      */
     private void underLoadUnlessAsync(Executable action) throws Throwable {
         if (strategy.equals("async")) {

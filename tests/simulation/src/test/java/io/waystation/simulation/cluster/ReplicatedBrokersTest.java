@@ -132,8 +132,8 @@ class ReplicatedBrokersTest {
     }
 
     /**
-     * Rebuilds a replica that lost its disk, and then a replica that was offline for longer than
-     * the retention allows.
+     * Tests the rebuild of two replicas: one that lost its disk, and one that was offline until
+     * retention deleted log entries that it needed.
      */
     @Test
     void raftRebuildsReplicasBehindRetentionUnderLoad() throws Exception {
@@ -170,8 +170,8 @@ class ReplicatedBrokersTest {
     }
 
     /**
-     * Starts a node under load after retention has deleted the log that it needs, and waits until
-     * it is rebuilt and in sync.
+     * Sends until retention has deleted log entries that the stopped node needs. Then starts the
+     * node under load, and waits until it is rebuilt and in sync.
      */
     private static void awaitRebuilt(ThreeBrokers brokers, NodeId node) throws Exception {
         brokers.awaitSettled();
@@ -293,9 +293,9 @@ class ReplicatedBrokersTest {
     }
 
     /**
-     * Waits until the replication status of every replica shows the master and its slaves at the
-     * same log position. A single check could fail, because a slave that briefly receives nothing
-     * has to look up its master again.
+     * Waits until every replica's replication status shows the master and its slaves at the same
+     * log position. Polling is needed because a slave looks up its master again after a short
+     * period without traffic.
      */
     private static void awaitReplicationStatus(ThreeBrokers brokers) {
         brokers.await(

@@ -202,8 +202,9 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     /**
-     * Sets whether the controller only records masters' requests to change the replication
-     * strategy, without applying them. Also clears {@link #strategyChangeRequesters()}.
+     * Sets whether strategy changes are suspended. While they are, the controller records the
+     * masters' change requests but does not apply them. Also clears {@link
+     * #strategyChangeRequesters()}.
      */
     void holdChanges(boolean isHolding) {
         strategyChangeRequesters.clear();
@@ -348,8 +349,8 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     /**
-     * Grants the elected master a lease immediately, so that it stays master however late its first
-     * heartbeat arrives.
+     * Grants the elected master a lease immediately, so that a late first heartbeat cannot cause a
+     * failover.
      */
     private void grantLease(GroupName name, long leaseNow) {
         GroupRecord group = state.group(name);

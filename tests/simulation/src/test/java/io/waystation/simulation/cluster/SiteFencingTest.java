@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests how the broker and the disaster recovery link between sites fence writes and refuse unsafe
- * operations, and how they recover afterwards.
+ * Tests write fencing in a two-site disaster recovery setup. Covers how the broker and the
+ * inter-site link block writes, refuse unsafe operations, and recover afterwards.
  */
 class SiteFencingTest {
     private static final GroupName GROUP = LinkedSite.GROUP;

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Tests changing a group's replication strategy to {@code raft}, which manages the log differently,
- * and back.
+ * Tests switching a group's replication strategy to and from {@code raft}, which manages the log
+ * differently from the other strategies.
  */
 class StrategyChangeTest {
     private static final String TOPIC = "T";
@@ -136,8 +136,8 @@ class StrategyChangeTest {
     }
 
     /**
-     * Repeats a replication strategy change several times. In each repetition, all disks fail one
-     * write later than in the previous one.
+     * Tests a disk failure at each step of a replication strategy change. Each iteration repeats
+     * the change and fails all disks at the next step.
      */
     @Test
     void aCrashAtAnyStepEndsInTheNextStrategy() throws Exception {

@@ -148,7 +148,7 @@ final class ThreeBrokers implements AutoCloseable {
         return host(node);
     }
 
-    /** Starts a node that reaches neither the controller nor the other replicas. */
+    /** Starts a node that is partitioned from the controller and the other replicas. */
     void startPartitioned(NodeId node) {
         cut(node);
         open(node);

@@ -142,7 +142,10 @@ final class TwoSites implements AutoCloseable {
         cutConnections(second, first);
     }
 
-    /** Drops only the connections that one site opens to the other site or to the witness "w". */
+    /**
+     * Drops the outgoing connections from a site to the other site or to the witness "w". Incoming
+     * connections are not affected.
+     */
     void cutConnections(String from, String to) {
         relays.forEach(
                 (route, relay) -> {

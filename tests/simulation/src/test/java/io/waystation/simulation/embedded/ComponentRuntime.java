@@ -33,8 +33,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Activates components from the class path, with Felix as their service registry. All nodes share
- * the loaded classes, so a start takes milliseconds. Not thread-safe.
+ * Activates OSGi components from the class path, with Apache Felix as their service registry. All
+ * nodes share the loaded classes, so a node starts in milliseconds. Not thread-safe.
  */
 final class ComponentRuntime implements AutoCloseable {
     private final Felix framework;

@@ -122,8 +122,8 @@ final class JmsNode
     }
 
     /**
-     * Asks retention to delete the entire applied log. Retention then deletes as much of it as it
-     * is allowed to.
+     * Requests a trim of the entire applied log. Retention may keep a part that it is not allowed
+     * to delete.
      */
     void trim() {
         trim(store.status().appliedPosition());

@@ -33,9 +33,9 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Tests that after any request the group can still send, retry, schedule and restart, and that all
- * stored messages can be decoded. {@code -Dseed=} sets the first seed and {@code -Dseeds=} the
- * number of seeds.
+ * Tests that no request leaves the broker group unusable. Sends, retries, scheduled messages and
+ * restarts must still work, and all stored messages must be decodable. {@code -Dseed=} sets the
+ * first seed and {@code -Dseeds=} the number of seeds.
  */
 @Tag("simulation")
 final class BoundaryPropertyTest {

@@ -63,7 +63,7 @@ final class OneBroker implements AutoCloseable {
     /** Exceptions that escaped from the broker's tasks. */
     final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
-    /** The bodies of the offset resets that the broker has sent to the client. */
+    /** The bodies of the offset reset requests that the broker has sent to the client. */
     final Queue<String> resets = new ConcurrentLinkedQueue<>();
 
     /** The cluster features of the broker. A change takes effect at the next {@link #reopen}. */

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 final class CliPage {
 
     /**
-     * The section title for each base class whose options many commands share. These options are
-     * described only once.
+     * Maps each command base class to the title of the section that lists its options. Many
+     * commands inherit these options, so they are described only once.
      */
     private static final Map<Class<?>, String> SHARED =
             Map.of(ClusterCommand.class, "Client options", ConsoleCommand.class, "API options");

@@ -59,16 +59,16 @@ final class FullDiskTest {
     private static final int CLIENT_CODE_MIN = 10_000;
 
     /**
-     * A body size large enough that even a slow machine writes more per minute than retention
-     * frees.
+     * The size of a large message body. It ensures that even a slow machine fills the disk faster
+     * than retention frees it.
      */
     private static final int LARGE_BYTES = 250_000;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /**
-     * The time to wait for a write to LMDB. It is twice the interval at which committed records are
-     * copied there.
+     * The time to wait for a write to LMDB. It is twice the interval at which the store copies
+     * committed records to LMDB.
      */
     private static final Duration LMDB_WRITE_WAIT = Duration.ofSeconds(2);
 
@@ -182,8 +182,8 @@ final class FullDiskTest {
     }
 
     /**
-     * Makes the node start on a full disk, and frees space once it has reported that it cannot
-     * write.
+     * Fills the disk before the node starts. A background thread frees the space once the node has
+     * logged a write failure.
      */
     private void freeSpaceOnceStarted(MessageServer server) {
         // Fill the disk again. Killing the node freed the space of files that it had deleted but

@@ -249,7 +249,10 @@ final class HotPluginTest {
         return PlannedLoad.stored(client, topic).stream().distinct().toList();
     }
 
-    /** Atomically writes a copy of the jar with another version qualifier to the target path. */
+    /**
+     * Copies a bundle jar to the target path atomically, and sets the qualifier of the copy's
+     * {@code Bundle-Version}.
+     */
     private void copy(Path jar, String qualifier, Path target) throws IOException {
         Path next =
                 Files.copy(jar, directory.resolve("next.jar"), StandardCopyOption.REPLACE_EXISTING);

@@ -21,8 +21,8 @@ final class ModelConsumer {
     private static final int EXTENDED_INVISIBLE_MS = 15_000;
 
     /**
-     * The number of delivery attempts in which consuming a normal message may fail at random.
-     * Consuming a poison message fails in every attempt.
+     * The number of initial delivery attempts in which a normal message may randomly fail to be
+     * consumed. Poison messages fail in every attempt.
      */
     private static final int RANDOM_ATTEMPTS = 2;
 

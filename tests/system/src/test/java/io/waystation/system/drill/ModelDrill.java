@@ -49,8 +49,7 @@ public final class ModelDrill {
     private static final int RETRIES = 6;
 
     /**
-     * The POP invisible time. It is far longer than handling one popped batch takes, even on a slow
-     * disk.
+     * The POP invisible time. It far exceeds the processing time of one batch, even on a slow disk.
      */
     private static final int INVISIBLE_MS = 10_000;
 

@@ -35,7 +35,7 @@ public final class PlannedLoad implements AutoCloseable {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(6);
     private static final int MESSAGES_PER_WAIT = 200;
 
-    /** The send timeout. It is long enough for one send to outlast any operation of a test. */
+    /** The send timeout. It exceeds the duration of any planned operation in the tests. */
     static final int SEND_TIMEOUT_MS = 300_000;
 
     private static final int PULLED_MAX = 64;

@@ -100,7 +100,10 @@ final class SitePairingTest {
         }
     }
 
-    /** Waits until a site reports east as the primary, and one of the given link states. */
+    /**
+     * Waits until a site reports that east is the primary and that the link is in one of the given
+     * states.
+     */
     private static void awaitLink(ThreeNodes site, String... states) {
         Awaitility.await()
                 .atMost(ThreeNodes.LIMIT)

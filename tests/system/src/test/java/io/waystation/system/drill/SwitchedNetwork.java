@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Network namespaces on one Ethernet bridge, with no route to other networks. Host 0 has the
- * bridge; host {@code n} is attached to its port {@code portN}. Closing the network kills the
- * processes that were started in it.
+ * Simulates hosts as network namespaces on one Ethernet bridge, with no route to other networks.
+ * The bridge is on host 0, and host {@code n} is attached to the bridge port {@code portN}. Closing
+ * the network kills the processes that were started in it.
  */
 final class SwitchedNetwork implements AutoCloseable {
     private final List<Process> hosts = new ArrayList<>();

@@ -162,7 +162,8 @@ final class UncleanElectionTest {
     }
 
     /**
-     * Returns a name server that stays up, because a RocketMQ consumer queries only one at startup.
+     * Returns the name server address of the node that is never killed. This matters because a
+     * RocketMQ consumer queries only one name server at startup.
      */
     private String nameServer() {
         return nodes.cluster().status().nodes().stream()

@@ -69,8 +69,8 @@ final class HostileInputTest extends ClientTest {
     private static final String ATTACH_TIMEOUT_OPTION = "-J-Dsun.tools.attach.attachTimeout=120000";
 
     /**
-     * The allowed growth in open file descriptors per round, which the store and the well-behaved
-     * clients may cause.
+     * The number of additional open file descriptors tolerated per round, because the store and the
+     * well-behaved clients may also open some.
      */
     private static final int FILES_SLACK = 4;
 

@@ -222,9 +222,9 @@ final class ResourceLimitsTest extends ClientTest {
     }
 
     /**
-     * Waits until the journal has preallocated its next file. Without that spare file, a lack of
-     * file descriptors only makes the journal refuse sends, whereas the test needs the broker group
-     * to stop.
+     * Waits until the journal has preallocated its next file. The test needs the broker group to
+     * stop when file descriptors run out. Without the spare file, the journal would only refuse
+     * sends.
      */
     private void awaitSpareJournalFile() {
         Path journal =

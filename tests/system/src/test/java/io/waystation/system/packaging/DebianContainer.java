@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A new Debian system without Java or a network, booted by systemd-nspawn. */
+/**
+ * A systemd-nspawn container with a fresh Debian installation. It has no Java and no network
+ * access.
+ */
 final class DebianContainer {
     private static final Path BASE = Locations.root().resolve("tests/system/target/debian");
 

@@ -43,7 +43,8 @@ final class DelayedDeliveryTest extends ClientTest {
     private static final long SOON_MS = 5_000;
 
     /**
-     * The delivery delay of the message that is recalled in the test that also kills the server.
+     * The delay of the message that {@link #timersAndRecallsSurviveKill} recalls before it kills
+     * the server.
      */
     private static final long AFTER_KILL_MS = 9_000;
 

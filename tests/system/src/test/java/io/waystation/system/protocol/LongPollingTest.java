@@ -33,10 +33,7 @@ final class LongPollingTest extends ClientTest {
      */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(20);
 
-    /**
-     * The number of consecutive long-polling pull requests that each test completes by making a
-     * message arrive.
-     */
+    /** The number of times that each test starts a long poll and wakes it with a new message. */
     private static final int WAKES = 2;
 
     @EachClient

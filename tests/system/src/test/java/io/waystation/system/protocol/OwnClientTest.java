@@ -58,13 +58,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** Tests Waystation's client against a node, also in one consumer group with RocketMQ's clients. */
+/**
+ * Tests Waystation's client against a node, including consumer groups that mix it with RocketMQ's
+ * clients.
+ */
 final class OwnClientTest extends ClientTest {
     private static final int QUEUES = 4;
 
     /**
-     * The send timeout and POP invisible time, long enough never to expire in a test. If it did
-     * expire, the retried send or the repeated POP delivery would cause a duplicate.
+     * The send timeout and the POP invisible time. Neither may expire during a test, because a
+     * retried send or a POP redelivery would cause a duplicate.
      */
     private static final int LONG_TIMEOUT_MS = 120_000;
 

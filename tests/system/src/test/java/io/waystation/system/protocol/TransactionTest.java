@@ -38,7 +38,10 @@ final class TransactionTest extends ClientTest {
     private static final DedicatedServer FEW_CHECKS =
             new DedicatedServer(frequentChecks(CHECKS_MAX));
 
-    /** A server whose limit of checks is so high that it discards no transaction during a test. */
+    /**
+     * A server with a transaction check limit so high that it discards no transaction during a
+     * test.
+     */
     private static final DedicatedServer MANY_CHECKS = new DedicatedServer(frequentChecks(1_000));
 
     private DedicatedServer server = MANY_CHECKS;

@@ -185,8 +185,8 @@ final class DamagedDiskTest {
     }
 
     /**
-     * Corrupts an LMDB file by zeroing the last leaf page of the B-tree in its newest commit. That
-     * page lists chunks of log records.
+     * Corrupts an LMDB file by zeroing the last leaf page of the most recently committed B-tree.
+     * That page lists chunks of log records.
      */
     private static void zeroALeaf(Path file) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());

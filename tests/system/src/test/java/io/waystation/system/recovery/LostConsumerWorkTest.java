@@ -39,8 +39,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Tests the recovery of retries, dead letters and open transactions that a node has lost, with
- * RocketMQ's clients.
+ * Tests that retry messages, dead letters and open transactions can be recovered after a node has
+ * lost its store. Uses RocketMQ's clients.
  */
 @Tag("full")
 @Tag("recovery")

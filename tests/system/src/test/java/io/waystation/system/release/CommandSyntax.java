@@ -52,8 +52,8 @@ final class CommandSyntax {
     }
 
     /**
-     * Adds one description line for each number of values that a command-line argument accepts. If
-     * a later release accepts more values, its description only gains lines, so the comparison
+     * Adds one line for each arity (number of values) that a command-line argument accepts, up to
+     * two values. If a later release accepts more values, it only adds lines, so the comparison
      * treats the change as compatible.
      */
     private static void describeArgument(String name, Object argument, Set<String> lines)

@@ -40,7 +40,10 @@ final class Deployment implements AutoCloseable {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Matches the log lines of any release about a message or record that it cannot decode. */
+    /**
+     * Matches the log lines in which a node of any release reports that it cannot decode a message
+     * or record.
+     */
     private static final Pattern UNDECODABLE =
             Pattern.compile(
                     "not understood|this version does not know|newer release|dropped a"

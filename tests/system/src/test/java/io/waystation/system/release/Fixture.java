@@ -24,8 +24,8 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * An archive of data directories that an earlier release wrote before its nodes were killed,
- * together with their expected content.
+ * An archive of node data directories, together with their expected content. The data was written
+ * by nodes of an earlier release, which were then killed.
  *
  * @param name the name of the replication strategy that the nodes used, or {@link #SITES} for the
  *     two-site fixture

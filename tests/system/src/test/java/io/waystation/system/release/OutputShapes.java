@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Records the structure (shape) of the output of nodes that run a fixture, for comparison between
- * releases. It covers HTTP routes, JSON fields with their types, table columns and metrics.
+ * Records the structure (shape) of the API and command output, for comparison between releases. The
+ * output comes from nodes that were started on a {@link Fixture}. It covers HTTP routes, JSON
+ * fields with their types, table columns and metrics.
  */
 final class OutputShapes {
 

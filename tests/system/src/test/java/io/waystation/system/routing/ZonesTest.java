@@ -205,9 +205,10 @@ final class ZonesTest {
      * Sends rounds of messages to both topics until the routing is as expected, and asserts that
      * one more round has the same routing.
      *
-     * @param writers for each producer's zone, the broker group that stores its local-first
-     *     messages
-     * @param readers for each broker group, the zone that consumes its messages of both topics
+     * @param writers maps each producer's zone to the broker group that must store its messages for
+     *     the local-first topic
+     * @param readers maps each broker group to the zone that must consume its messages, in both
+     *     topics
      */
     private void awaitRouting(Map<String, String> writers, Map<String, String> readers) {
         Routing expected = new Routing(writers, readers);
