@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Determines the address that a master publishes: the group's floating IP address if it has one
- * that works, and otherwise the node's own address. The floating address only directs clients to a
- * node and grants no right to write. A former master that still holds it is fenced by terms and
- * leases. Runs on the group's executor, except for {@link #close}.
+ * Determines the address that a master publishes. This is the group's floating IP address, or the
+ * node's own address if no floating address is configured or it cannot be acquired. The floating
+ * address only directs clients to a node and grants no right to write. A former master that still
+ * holds it is fenced by terms and leases. Runs on the group's executor, except for {@link #close}.
  */
 public final class FloatingEndpoint implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -75,8 +75,8 @@ public final class FloatingEndpoint implements AutoCloseable {
 
     /**
      * Starts acquiring or releasing the floating address if needed, and returns the {@code
-     * host:port} to publish. The result assumes that a pending acquisition succeeds, because a
-     * client that saw the node's own address would cache it for 30 s.
+     * host:port} to publish. The floating address is returned even while it is still being
+     * acquired. Publishing the node's own address meanwhile would make clients cache it for 30 s.
      */
     public String refresh() {
         FloatingAddress configured =

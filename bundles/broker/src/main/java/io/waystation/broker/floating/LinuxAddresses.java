@@ -45,8 +45,8 @@ final class LinuxAddresses implements HostAddresses {
     }
 
     /**
-     * Starts {@code arping} without waiting for it to exit. The process runs for a second, so if it
-     * fails, a later call reports the failure.
+     * Starts {@code arping} without waiting for it to exit, which takes a second. If the process
+     * fails, a later call of this method throws the exception.
      */
     @Override
     public void announce(FloatingAddress address) throws IOException {

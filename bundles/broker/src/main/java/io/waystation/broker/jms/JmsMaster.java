@@ -35,8 +35,8 @@ final class JmsMaster {
     private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
-     * The maximum number of responses with message data that may wait for a commit. Each holds up
-     * to 3 MiB.
+     * The maximum number of responses to read requests, such as {@code BROWSE}, that may wait for a
+     * commit. Each response holds up to 3 MiB.
      */
     private static final int WAITING_READS_MAX = 16;
 
@@ -88,8 +88,9 @@ final class JmsMaster {
     }
 
     /**
-     * Returns whether so many row changes are uncommitted that the next batch of requests must
-     * wait. Once they commit, {@link #wakeUp} is called to resume processing.
+     * Returns whether the number of uncommitted row changes has reached its limit, so that the next
+     * batch of requests must wait. Once the changes commit, {@link #wakeUp} is called to resume
+     * processing.
      */
     boolean isCongested() {
         return rows.isCongested();

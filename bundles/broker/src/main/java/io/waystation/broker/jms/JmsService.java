@@ -156,8 +156,8 @@ public final class JmsService {
 
     /**
      * Fails the queued requests when the engine refuses to run the next batch. May run on any
-     * thread. No other batch can start during this call, so a client's later request cannot run in
-     * place of an earlier one that is being failed.
+     * thread. No other batch can start during this call, so a client's later request cannot
+     * overtake an earlier one that is being failed.
      */
     private void turnRefused(Refusal refusal) {
         isTurnRequested = false;

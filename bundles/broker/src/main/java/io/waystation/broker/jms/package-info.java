@@ -1,8 +1,9 @@
 /**
- * The broker side of JMS, which serves {@link io.waystation.wire.jms}. Like the group engine it is
- * deterministic and runs under the simulator. Only the master runs it; replicas apply plain row
- * changes. The subpackages build on each other: {@code store} and {@code selector}, then {@code
- * queue}, then {@code session}. See {@code docs/decisions/0018-jms-broker.md}.
+ * The broker side of the JMS protocol that {@link io.waystation.wire.jms} defines. Like the group
+ * engine, this code is deterministic and runs under the simulator. Only the master executes JMS
+ * requests; the other replicas apply the resulting changes to their state table. The subpackages
+ * are layered: {@code session} depends on {@code queue}, which depends on {@code store} and {@code
+ * selector}. See {@code docs/decisions/0018-jms-broker.md}.
  */
 @NullMarked
 package io.waystation.broker.jms;

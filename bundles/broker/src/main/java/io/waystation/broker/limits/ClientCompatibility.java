@@ -75,10 +75,13 @@ public final class ClientCompatibility {
 
     /**
      * Returns a stored message in a form that the client can decode. This is normally the same
-     * buffer, but two cases need a modified copy. Oversized properties, which earlier releases
-     * stored in retries and dead letters, are reduced to the size limit. A long topic name, which
-     * only retries and dead letters have, is replaced with the original topic for clients before
-     * 5.0.
+     * buffer. Retry and dead-letter messages need a modified copy in two cases:
+     *
+     * <ul>
+     *   <li>If an earlier release stored oversized properties, they are reduced to the size limit.
+     *   <li>If the topic name is too long for a client before 5.0, it is replaced with the name of
+     *       the original topic.
+     * </ul>
      */
     public static ByteBuffer decodable(ByteBuffer message, RemotingCommand request) {
         boolean needsShortTopic = isBefore5(request) && StoredMessage.hasLongTopic(message);

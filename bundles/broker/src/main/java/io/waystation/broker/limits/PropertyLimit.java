@@ -68,8 +68,8 @@ public final class PropertyLimit {
     }
 
     /**
-     * Returns the encoded length of a property, including the separator that the preceding property
-     * may lack.
+     * Returns the encoded length of a property. It includes one extra byte, in case the preceding
+     * property has no trailing separator.
      */
     private static int length(String name, String value) {
         return name.length() + value.length() + 3;

@@ -39,8 +39,8 @@ final class AutomaticTopics {
     private final Set<String> deleted = new HashSet<>();
 
     /**
-     * The cluster's auto-created topics, as of the last poll at which all of them existed in this
-     * group. Later polls do nothing until the cluster's topics differ from this map.
+     * The most recent snapshot of the cluster's auto-created topics that was fully applied to this
+     * group. Polls do nothing until the snapshot changes.
      */
     private Map<String, TopicRoute> lastSynced = Map.of();
 

@@ -145,9 +145,9 @@ final class GroupLayout {
 
         @Override
         public List<GroupName> clusterGroups() {
-            // Without a controller or below feature level 2, no JMS home group is recorded, so keep
-            // the default order. Below level 2 the choice does not matter, because every JMS
-            // request is rejected until the upgrade is finalized.
+            // No JMS home group is recorded without a controller or below feature level 2, so
+            // return the groups in their default order. Below level 2 the order does not matter,
+            // because every JMS request is rejected until the upgrade is finalized.
             if (!hasController() || !features.isEnabled(FeatureLevel.V2)) {
                 return groups();
             }

@@ -20,8 +20,8 @@ final class MastershipHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(MastershipHandOver.class);
 
     /**
-     * How long to wait for a mastership handover. This is longer than the time after which a master
-     * resumes accepting writes if no other replica takes over.
+     * How long to wait for a mastership handover. It exceeds the master's own handover timeout,
+     * after which the master resumes accepting writes.
      */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 

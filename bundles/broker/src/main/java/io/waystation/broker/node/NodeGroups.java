@@ -56,8 +56,8 @@ final class NodeGroups implements AutoCloseable {
     private static final long TOPOLOGY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * The delay by which a group's replicas stagger their moves to a new port. They move one at a
-     * time, so that the others can keep accepting writes.
+     * The interval between the port changes of a group's replicas. The replicas change ports one at
+     * a time, so that the others can keep accepting writes.
      */
     private static final long PORT_MOVE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -83,8 +83,8 @@ final class NodeGroups implements AutoCloseable {
     private final Set<GroupName> moving = new HashSet<>();
 
     /**
-     * The groups for which this node has already checked whether a removed replica has left its
-     * store behind. Confined to the executor.
+     * The groups that have already been checked for a leftover store of a removed replica. Confined
+     * to the executor.
      */
     private final Set<GroupName> abandoned = new HashSet<>();
 

@@ -29,8 +29,8 @@ import io.waystation.spi.transport.NodeChannel;
 import java.nio.ByteBuffer;
 
 /**
- * The node resources of one member of a replicated group: a channel to the other replicas, a
- * controller session, and the identity and quarantine in its data directory. Thread-safe.
+ * The resources that one replica of a replicated group uses: a channel to the other replicas, a
+ * controller session, and the replica id and quarantine in its data directory. Thread-safe.
  */
 final class ReplicaResources implements AutoCloseable {
     private final BrokerOptions options;

@@ -23,8 +23,8 @@ final class StoreRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
 
     /**
-     * The number of polls for a master between two attempts to open the damaged store, which
-     * amounts to ten seconds.
+     * The number of polls for a healthy master before the damaged store is opened again. This
+     * corresponds to ten seconds.
      */
     private static final int POLLS_MAX = 20;
 

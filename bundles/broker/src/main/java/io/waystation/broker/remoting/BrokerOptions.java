@@ -112,8 +112,8 @@ public record BrokerOptions(
     }
 
     /**
-     * Returns the group options from this node's settings, keyed as in the controller's
-     * configuration document.
+     * Returns the group options from this node's settings. The keys are those of the cluster
+     * configuration that the controller stores.
      *
      * @param currentStrategy the name of the strategy that the group currently uses
      */

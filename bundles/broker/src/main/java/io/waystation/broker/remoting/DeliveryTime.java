@@ -8,9 +8,9 @@ import io.waystation.wire.message.PropertyName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes a message's delivery time from its properties: a delay level, which takes precedence, a
- * relative delay, or an absolute time. Consumers see these properties, so a forwarded message can
- * carry a time in the past.
+ * Computes a message's delivery time from its properties. In order of precedence, these are a delay
+ * level, a relative delay and an absolute time. The properties remain on the delivered message, so
+ * a message that a consumer sends again can carry a time in the past.
  */
 public final class DeliveryTime {
     /** The delivery time that means immediate delivery. */

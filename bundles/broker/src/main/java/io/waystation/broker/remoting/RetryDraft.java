@@ -37,8 +37,8 @@ public final class RetryDraft {
     }
 
     /**
-     * Returns a message's properties without the delay level, and with the topic and id of the
-     * original message.
+     * Returns the properties for the retry or dead-letter copy of a message. The delay level is
+     * removed, and the topic and id of the original message are added.
      */
     public static PropertiesWriter properties(StoredMessage stored, boolean isDead) {
         var before = stored.propertiesBytes();

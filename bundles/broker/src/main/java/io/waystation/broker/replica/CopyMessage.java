@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A message of the protocol by which one node downloads a snapshot of another node's store. The
- * format is big-endian: int8 version (1), int8 kind, int64 session id, the kind's payload, and an
- * int32 CRC-32C of all preceding bytes. The downloading node starts a session and chooses its id.
+ * A message of the snapshot transfer protocol, with which one node (the client) downloads the store
+ * of another node (the server). The client starts a session and chooses its id. A message is
+ * encoded in big-endian order as the version (int8, currently 1), the message kind (int8), the
+ * session id (int64), a kind-specific payload, and a CRC-32C of all preceding bytes (int32).
  *
- * <p>The client sends {@link SnapshotRequest}, and the server responds with an {@link FileList}
- * that lists the files, or with a {@link Refusal}. The client then keeps a few {@link ChunkRequest}
- * requests in flight, and retries each until its {@link Chunk} arrives. Finally it sends {@link
- * Done}, which releases the snapshot.
+ * <p>The client sends a {@link SnapshotRequest}, and the server responds with a {@link FileList} or
+ * a {@link Refusal}. The client then keeps a few {@link ChunkRequest}s in flight, and retries each
+ * until its {@link Chunk} arrives. Finally it sends {@link Done}, which releases the snapshot.
  */
 sealed interface CopyMessage {
     /**

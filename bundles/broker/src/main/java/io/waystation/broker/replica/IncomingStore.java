@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  * A downloaded copy of another replica's store that will replace the local store. It is written to
  * {@code incoming/data} in the store's directory. Once the marker {@code incoming/whole} exists,
  * {@link #install} moves the old store out, except for its quarantined log tails, and moves the new
- * one in. The old store is {@linkplain RetainedStores retained} unless it holds no data that would
- * otherwise be lost. A crash at any step leaves either the old store or a state that the next
- * {@link #install} completes. Not thread-safe.
+ * one in. The old store is {@linkplain RetainedStores retained} if deleting it could lose data. A
+ * crash at any step leaves either the old store or a state that the next {@link #install}
+ * completes. Not thread-safe.
  */
 final class IncomingStore {
     private static final String NAME = "incoming";
@@ -82,7 +82,7 @@ final class IncomingStore {
         uncheckedMarker = incoming.resolve("unchecked");
     }
 
-    /** Sets the alarms on which insufficient disk space is reported. */
+    /** Sets the alarm registry that is used to report insufficient disk space. */
     IncomingStore reportingTo(ReplicaAlarms replicaAlarms) {
         alarms = replicaAlarms;
         return this;

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Persists the nodes that host a group's replicas, for each group whose replicas were changed by a
- * command. The file {@code GROUP.members}, next to the groups' directories, lists the node ids
- * separated by {@code +}. I/O errors are {@code FATAL}.
+ * Persists the list of nodes that host a group's replicas, once an administrative command has
+ * changed that list. The file {@code GROUP.members}, next to the groups' directories, holds the
+ * node ids separated by {@code +}. I/O errors are thrown with the category {@code FATAL}.
  */
 public final class PlacementStore {
     private static final String MEMBERS = ".members";

@@ -27,8 +27,8 @@ final class PrefixProof {
      */
     static boolean holds(GroupStore old, long lastIndex, GroupStore replacement) {
         LogFrame last = lastRecord(old.log(), lastIndex);
-        // Even a log without records needs a check up to its start position: after retention, the
-        // state table can still hold messages from the deleted part.
+        // If the old log has no records, compare up to its start position. Its state table can
+        // still hold messages from the part of the log that retention has deleted.
         long end = old.log().bounds().startPosition();
         if (last != null) {
             BatchRecord record = BatchRecord.of(last.payload());
@@ -52,10 +52,10 @@ final class PrefixProof {
     }
 
     /**
-     * Returns whether the old log's records were part of the replacement log and have since been
-     * deleted from it by retention. This is the fallback if the logs' {@link Lineage}s cannot be
-     * compared. It also compares the terms. Only an unclean election or a restore discards
-     * committed records, and these change the term's generation or promotion counter.
+     * Returns whether the replacement log contained the old log's records before retention deleted
+     * them. This is the fallback if the logs' {@link Lineage}s cannot be compared. The terms of
+     * both logs must have the same generation and promotion counter. One of these changes on every
+     * unclean election or restore, which are the only events that discard committed records.
      */
     private static boolean expired(long endPosition, Term term, MessageLog replacement) {
         LogBounds bounds = replacement.bounds();

@@ -62,7 +62,7 @@ public final class QuarantineDirectory implements Quarantine {
         this.bytesMax = bytesMax;
     }
 
-    /** Sets the alarms on which a full quarantine is reported. */
+    /** Sets the alarm registry that is used to report a full quarantine. */
     public QuarantineDirectory reportingTo(ReplicaAlarms replicaAlarms) {
         alarms = replicaAlarms;
         return this;
@@ -129,8 +129,8 @@ public final class QuarantineDirectory implements Quarantine {
     }
 
     /**
-     * Returns the path of the empty marker file that shows that no message in a quarantined log
-     * tail was acknowledged to a producer.
+     * Returns the path of a quarantined log tail's empty marker file. If that file exists, none of
+     * the tail's messages was acknowledged to a producer.
      */
     static Path unacknowledgedMarker(Path tail) {
         return tail.resolveSibling(tail.getFileName() + ".unacknowledged");
@@ -175,8 +175,8 @@ public final class QuarantineDirectory implements Quarantine {
                             + " are in use");
         }
         if (contextFrames > 0) {
-            // Write the context file (earlier records with parts of JMS messages) first. The
-            // existence of the log tail's own file means that both files are complete.
+            // Write the context file first, so that both files are complete once the log tail's
+            // file exists.
             QuarantinedTail.Header head = new QuarantinedTail.Header(header.term(), contextFrames);
             DurableFiles.replace(
                     TailRecords.contextFile(path),
@@ -193,10 +193,10 @@ public final class QuarantineDirectory implements Quarantine {
     }
 
     /**
-     * Finds the quarantined log tails in a directory that end with the given last frame of a log.
-     * Returns the first frame index of the longest one, or {@code Long.MAX_VALUE} if there is none.
-     * The last records are compared too, because the same index and term can recur with different
-     * content after a restore or a rollback.
+     * Returns the first frame index of the longest quarantined log tail that ends with the frame
+     * {@code last}, or {@code Long.MAX_VALUE} if there is none. The tail's last record must also
+     * equal {@code lastRecord}, because the same index and term can recur with different content
+     * after a restore or a rollback.
      */
     private static long firstKept(Path directory, LogFrame last, LogFrame lastRecord) {
         String end = "-" + last.index() + "-" + last.term();

@@ -48,8 +48,8 @@ public final class Rebuilds {
     }
 
     /**
-     * Rebuilds a stopped replica that has already quarantined the records that no other replica
-     * has.
+     * Rebuilds a stopped replica. Any records that exist only on this replica must already have
+     * been quarantined.
      */
     public void rebuildStopped(NodeId master) {
         rebuildStopped(master, false);

@@ -51,7 +51,10 @@ public final class RetainedStores {
         this.groups = groups;
     }
 
-    /** Returns the quarantine of the node that has this store directory. */
+    /**
+     * Returns an instance for the parent directory of the given store, which contains the stores of
+     * all groups.
+     */
     public static RetainedStores beside(Path store) {
         return new RetainedStores(store.resolve("..").normalize());
     }
@@ -180,9 +183,9 @@ public final class RetainedStores {
     }
 
     /**
-     * Saves the time at which a store was quarantined, if no file records it yet. Must be called
-     * before the store is opened, because opening changes the directory's modification time, which
-     * is otherwise used as that time.
+     * Saves the time at which a store was quarantined in a file, unless that file exists. Without
+     * the file, the directory's modification time is used. Opening the store changes that time, so
+     * this method must be called first.
      */
     void pinTime(RetainedStore store) {
         Path file = store.directory().resolve(DETAIL);

@@ -97,8 +97,8 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
     }
 
     /**
-     * Returns the path of the file that holds the earlier records that a quarantined log tail's JMS
-     * messages need. For most log tails this file does not exist.
+     * Returns the path of a quarantined log tail's context file, which holds the earlier records
+     * with parts of its JMS messages. Most log tails have no context file.
      */
     public static Path contextFile(Path tail) {
         return tail.resolveSibling(tail.getFileName() + ".context");

@@ -224,8 +224,8 @@ final class HostedSeed implements MirrorSeed {
     }
 
     /**
-     * Checks that a replica's data may be replaced, which requires it to be marked as stale or to
-     * be empty. It is empty if its disk was replaced while this site was being reinitialized from a
+     * Checks that a replica's data may be replaced: the replica must be empty or marked as stale. A
+     * replica is empty if its disk was replaced while this site was being reinitialized from a
      * snapshot.
      */
     private static void requireReplaceable(OpenReplica replica) {

@@ -68,8 +68,9 @@ public record OpenReplica(
     }
 
     LogSource.Read read(LogPoint after, int bytesMax) {
-        // Read the end position before checking whether the log is stale. In this order, the range
-        // that is sent to the mirror never includes the record that marks the log as stale.
+        // Read the end position before checking whether the log is stale. A stale marker record
+        // that is appended concurrently then lies beyond that position, and is never sent to the
+        // mirror.
         LogPoint end = state().point();
         Check.input(
                 state().epoch().isLinked() && !state().entry().isStale(),
@@ -118,7 +119,7 @@ public record OpenReplica(
                 BatchRecord record = BatchRecord.of(frame.payload());
                 SiteEntry site = SiteEntry.in(record);
                 if (site != null && site.isStale()) {
-                    // This record marked the log as stale before this site was promoted to primary.
+                    // This is a stale marker record from before this site was promoted to primary.
                     // Do not send it, because a mirror must not apply it.
                     return empty(LogSource.Match.UNAVAILABLE);
                 }
@@ -131,9 +132,9 @@ public record OpenReplica(
     }
 
     /**
-     * Returns the largest record end position that does not exceed the given log position, together
-     * with that record's checksum. The search uses frame indexes, because the given position can
-     * lie in an offset gap.
+     * Returns the last record boundary at or before the given log position, with the checksum of
+     * the record that ends there. The binary search uses frame indexes, because the given position
+     * can lie in an offset gap.
      */
     Optional<LogPoint> pointAtOrBefore(long position) {
         long low = store.log().bounds().firstIndex();

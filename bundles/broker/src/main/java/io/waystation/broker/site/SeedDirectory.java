@@ -39,7 +39,7 @@ final class SeedDirectory {
 
     /**
      * The progress of a snapshot installation. The file {@code seed} holds the format version and
-     * these fields, separated by spaces.
+     * then the components of this record, separated by spaces.
      *
      * @param term the replica's last term before it was closed for the replacement
      * @param keepsOldData whether the replaced store is moved to the quarantine

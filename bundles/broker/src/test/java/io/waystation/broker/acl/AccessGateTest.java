@@ -161,8 +161,8 @@ final class AccessGateTest {
 
     /**
      * Returns the permission that the test user lacks for a request, or an empty string if the
-     * request is allowed. An exception about a missing request field counts as allowed, because
-     * fields are read only for requests that are open to non-administrators.
+     * request is allowed. A request that fails because of a missing field counts as allowed. The
+     * permission check reads fields only for request types that non-administrators may send.
      */
     private static String missingPermission(RemotingCommand request) {
         try {

@@ -60,8 +60,9 @@ public final class GroupFixture
                 PendingListener,
                 RetentionListener {
     /**
-     * The test settings for delayed and transactional messages: delay levels of 1, 5 and 10 s, a
-     * maximum delay of one day, a copy quota of 4 KiB and at most two transaction checks.
+     * The test settings for delayed and transactional messages. The delay levels are 1, 5 and 10 s,
+     * and the maximum delay is one day. Retention may copy up to 4 KiB of these messages to the
+     * state table. A transaction is checked at most twice.
      */
     static final GroupSetup.Pending PENDING =
             new GroupSetup.Pending(

@@ -259,8 +259,8 @@ final class AdministrationTest {
     }
 
     /**
-     * Relays a reply and returns whether it was accepted. Returns false only if this thread stalled
-     * for most of the client's 3 s response timeout.
+     * Relays a reply and returns whether it was accepted. A rejection is tolerated only if the
+     * relay took at least 2 s, because the 3 s response timeout may then have expired.
      */
     private boolean relayReply(String properties) throws Exception {
         long startNs = System.nanoTime();

@@ -293,7 +293,10 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         assertEquals(true, master.completeOnTimeout(false, WAIT_S, TimeUnit.SECONDS).join());
     }
 
-    /** Makes this broker a master that has requested a hand-over. */
+    /**
+     * Simulates a mastership handover that this broker has started as master and that is still in
+     * progress.
+     */
     public void startHandOver() {
         detach();
         await(() -> !routes.hasBroker());

@@ -62,8 +62,8 @@ final class TransactionOverTheWireTest {
     }
 
     /**
-     * Under the {@code async} strategy, a new master can reuse the position of a lost half message
-     * for another one.
+     * Under the {@code async} strategy, a failover can lose a half message. The new master can then
+     * store a different half message at the same log position.
      */
     @Test
     void theOutcomeOfALostHalfMessageDoesNotEndItsSuccessor() throws Exception {

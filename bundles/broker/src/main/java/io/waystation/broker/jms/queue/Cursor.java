@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * An in-memory window over the first available messages of a subscription that match one selector.
- * All consumers with that selector share the cursor. The field {@code frontier} is the position up
- * to which the subscription has been scanned. Invariant: every available matching message before
- * that position is in the window.
+ * An in-memory cache, called the window, of a subscription's next available messages that match one
+ * selector. All consumers with that selector share the cursor. The field {@code frontier} is the
+ * position up to which the subscription has been scanned. Invariant: every available matching
+ * message before that position is in the window.
  */
 public final class Cursor {
     static final long END = Long.MAX_VALUE;

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Opens {@linkplain Cursor cursors}, each of which caches the next messages of a subscription in an
- * in-memory window, and fills those windows. All windows share a fixed total capacity.
+ * Manages the open {@linkplain Cursor cursors} and prefetches messages into them. Each cursor
+ * caches the next messages of a subscription in an in-memory window. All windows share a fixed
+ * total capacity.
  */
 public final class Cursors {
     private static final int SLOTS = 1 << 17;

@@ -3,8 +3,8 @@ package io.waystation.broker.jms.queue;
 import io.waystation.wire.jms.JmsError;
 
 /**
- * Limits the data that a client user can store without holding any permission: the messages in its
- * temporary destinations, and its partly uploaded large messages.
+ * A per-user limit on stored data that no access rule covers: the messages in the user's temporary
+ * destinations, and its partly uploaded large messages.
  */
 public final class UserQuota {
     private static final long BYTES_MAX = 1L << 30;

@@ -75,7 +75,7 @@ public final class ClientConnection {
         return link != null && link.isRemote();
     }
 
-    /** Returns whether this master saw the connection's socket close. */
+    /** Returns whether the client connected to this master and its socket has since been closed. */
     boolean isDisconnected() {
         return link != null && !link.isOpen();
     }

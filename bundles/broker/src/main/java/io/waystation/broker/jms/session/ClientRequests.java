@@ -77,8 +77,8 @@ public final class ClientRequests {
     }
 
     /**
-     * Returns the handler that republishes JMS messages recovered from a quarantined (truncated and
-     * saved) log tail into the given store.
+     * Returns a {@link Republisher} for the given store. It republishes JMS messages that were
+     * recovered from a truncated log tail.
      */
     public Republisher republisher(QueueStore queues) {
         return new Republisher(queues, publisher);

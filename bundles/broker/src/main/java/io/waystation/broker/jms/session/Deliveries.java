@@ -150,8 +150,8 @@ final class Deliveries {
 
     /**
      * Requeues all deliveries of a closed connection. Only each consumer's oldest delivery can be
-     * dead-lettered, so that a poison message does not drag the prefetched messages into the
-     * dead-letter queue.
+     * dead-lettered, so that the messages prefetched after a poison message are not dead-lettered
+     * with it.
      */
     void releaseAll(ClientConnection connection) {
         Set<Long> consumers = new HashSet<>();

@@ -104,8 +104,9 @@ public final class Dispatcher {
                 hasProgressed = true;
             }
         }
-        // Dispatch this subscription again. The deliveries may have made room in the cursor's
-        // window for messages whose message group is bound to another consumer.
+        // Dispatch this subscription again, because the deliveries may have freed space in the
+        // cursor's window. The messages that are loaded next may belong to a message group that is
+        // bound to another consumer.
         if (hasProgressed) {
             store.queues().markReady(subscription);
         }

@@ -49,9 +49,9 @@ final class MessageGroups {
         if (binding != null) {
             return binding.consumer == consumer;
         }
-        // A message group without unacknowledged deliveries stays with its last consumer only if
-        // that consumer has the same selector as this one. Otherwise the last consumer might never
-        // accept this message.
+        // This message group has no unacknowledged deliveries. Keep it with its last consumer,
+        // unless that consumer is closed or has a different selector. With a different selector, it
+        // might never accept this message.
         QueueConsumer last = idle.get(key);
         return last == null || last == consumer || last.isClosed || last.cursor != consumer.cursor;
     }

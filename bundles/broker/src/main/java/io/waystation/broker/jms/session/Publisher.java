@@ -107,8 +107,8 @@ final class Publisher {
     }
 
     /**
-     * Validates and publishes a message recovered from a quarantined (truncated and saved) log
-     * tail. On success, the message takes ownership of the given body chunks.
+     * Validates and publishes a message recovered from a truncated log tail in the quarantine. On
+     * success, the message takes ownership of the given body chunks.
      */
     void republish(JmsFields envelope, List<Long> chunks) {
         byte[] encoded = envelope.encode();

@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Republishes JMS messages recovered from a quarantined (truncated and saved) log tail. The
- * progress is written atomically with each message, so a repeated request adds no duplicate. Only
- * one large body can be uploaded at a time, and a new upload replaces an unfinished one. Confined
- * to the group's executor.
+ * Republishes JMS messages recovered from a truncated log tail in the quarantine. Requests are
+ * idempotent, because the progress is written atomically with each message. Only one large body can
+ * be uploaded at a time, and a new upload replaces an unfinished one. Confined to the group's
+ * executor.
  */
 public final class Republisher {
     private final QueueStore store;

@@ -28,8 +28,7 @@ final class SendLookup {
     /**
      * The details of the send that stored a payload.
      *
-     * @param serial the serial number under which it was staged in a transaction; 0 if it was not
-     *     staged
+     * @param serial the serial number of the send if it was part of a transaction, otherwise 0
      */
     record Origin(long serial, List<Long> chunks) {}
 

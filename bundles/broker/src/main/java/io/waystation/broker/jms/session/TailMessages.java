@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /**
  * Finds the JMS messages that were committed in a quarantined log tail, which is a part of the log
  * that was truncated and saved. This includes messages whose transaction or upload began before the
- * tail. It ignores rolled-back sends, and older messages that were only relocated into the tail for
- * retention. Holds no message bodies. Not thread-safe.
+ * tail. Rolled-back sends are ignored, as are older messages that retention only copied into the
+ * tail. Holds no message bodies. Not thread-safe.
  */
 public final class TailMessages {
     private final SendLookup log;
@@ -167,8 +167,8 @@ public final class TailMessages {
         }
 
         void collect(List<Send> sends) {
-            // Keep only the serial numbers of transactional sends that were stored before the
-            // truncated log tail begins.
+            // Stop tracking the transactional sends that this log entry commits or rolls back. The
+            // serial numbers that remain in "unstaged" belong to sends from before the log tail.
             unstaged.removeIf(serial -> staged.remove(serial) != null);
             newlyStaged.values().retainAll(pending.keySet());
             staged.putAll(newlyStaged);
@@ -186,9 +186,9 @@ public final class TailMessages {
         }
 
         /**
-         * Adds a message to the list if it was stored before the truncated log tail and this log
-         * entry commits it. If the message's log records are unavailable, that cannot be
-         * determined, so the message is added as incomplete.
+         * Handles a message that was stored before the truncated log tail, and adds it to the list
+         * if this log entry commits it. If the message's log records are unavailable, it may or may
+         * not have been committed here, and is added as incomplete.
          */
         private void collectEarlier(long id, List<Send> sends) {
             SendLookup.Origin origin = log.origin(id);

@@ -142,9 +142,10 @@ public final class Payloads {
     }
 
     /**
-     * Copies a batch of the payloads before a log position to the end of the log, so that retention
-     * can delete the old part. Nothing is copied unless this frees much more space than it writes,
-     * so a part of the log that consists mostly of live payloads stays in place.
+     * Compacts the log by copying a batch of live payloads from before the given position to the
+     * end, so that retention can delete the old part. Nothing is copied unless this frees much more
+     * space than it writes. A part of the log that consists mostly of live payloads therefore stays
+     * in place.
      *
      * @return whether anything was copied
      */
@@ -169,8 +170,8 @@ public final class Payloads {
         long start = slice.getFirst().position;
         boolean isSliceSparse = bytes * RELOCATION_GAIN <= sliceEnd - start;
         boolean isLogSparse = liveBytes * RELOCATION_GAIN <= log.appliedPosition() - start;
-        // When the disk reserve for such copies is used up, copy the payloads only if the log can
-        // be trimmed immediately afterwards.
+        // If the disk is too full for compaction, copy this batch only if it is sparse itself, so
+        // that the log can be trimmed immediately afterwards.
         boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isReserveFullFor(bytes));
         return isWorthwhile && relocate(slice);
     }

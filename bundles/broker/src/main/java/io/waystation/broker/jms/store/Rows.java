@@ -143,8 +143,8 @@ public final class Rows {
     }
 
     /**
-     * Adds a row whose key is known to be absent. If the row is deleted soon afterwards, it is
-     * never written to LMDB.
+     * Adds a row. The caller must ensure that the key does not exist yet. If the row is deleted
+     * soon afterwards, the two changes cancel out and nothing is written to LMDB.
      */
     public void insert(byte[] key, RowWriter value) {
         change(key, value.toBytes(), true);

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
  */
 public enum Table {
     /**
-     * Key: no parts. Value: the format version. Present once this broker group has been the one
-     * that stores the JMS state.
+     * Key: no parts. Value: the format version. The row exists only in a broker group that stores
+     * or has stored the JMS state.
      */
     FORMAT('v'),
     /** Key: no parts. Value: an upper bound of the ids in use. */
@@ -34,8 +34,9 @@ public enum Table {
      */
     DELETED('g'),
     /**
-     * Key: the client's connection id as text. Value: number, id, user, epoch, attempt, client id,
-     * time of loss.
+     * A JMS connection. Key: the connection id that the client chose, as text. Value: the
+     * connection number, connection id, user name, epoch, number of the latest connection attempt,
+     * JMS client id, and the time at which the connection was lost (0 while it is active).
      */
     CONNECTION('c'),
     /**
@@ -44,8 +45,8 @@ public enum Table {
      */
     LOST_CONNECTION('l'),
     /**
-     * Key: time of loss, connection number. Value: the client's connection id. Indexes {@link
-     * #LOST_CONNECTION}.
+     * An index of {@link #LOST_CONNECTION} by time. Key: the time at which the connection was lost,
+     * connection number. Value: the connection id that the client chose.
      */
     LOST_BY_TIME('o'),
     /**
@@ -88,8 +89,8 @@ public enum Table {
      */
     UPLOAD('p'),
     /**
-     * Key: a bridge's subscription id, a queue of its RocketMQ topic. Value: the next offset to
-     * import.
+     * The import progress of a bridge. Key: the bridge's subscription id, the internal id of a
+     * queue of its RocketMQ topic. Value: the next offset to import.
      */
     IMPORT_OFFSET('r'),
     /**
@@ -103,11 +104,12 @@ public enum Table {
     RELOCATED('f'),
 
     /**
-     * Key: the fingerprint of a quarantined (truncated and saved) log tail. Value: the number of
-     * the tail's first message that has not been republished yet.
+     * The progress of republishing a truncated log tail from the quarantine. Key: the tail's
+     * fingerprint. Value: the index of the next message to republish.
      *
-     * <p>The row whose key has no parts describes the large message that is being republished:
-     * fingerprint, number, bytes and chunks.
+     * <p>An additional row, whose key has no parts, tracks the upload of a large message. Its value
+     * is the tail's fingerprint, the message index, the number of bytes uploaded so far, and the
+     * chunk ids.
      */
     REPUBLISHED('R');
 

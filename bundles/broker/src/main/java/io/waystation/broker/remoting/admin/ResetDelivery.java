@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Propagates one offset reset to the running consumers of a group. Most consumers receive the new
- * offset in the response to their next pull, which is called a redirect. If that is not sufficient
- * for a push consumer, it receives a reset request instead. Such a request pauses RocketMQ's
+ * Propagates one offset reset to the running consumers of a group. Most consumers are redirected:
+ * they receive the new offset in the response to their next pull. A push consumer for which a
+ * redirect is not sufficient receives a reset request instead. Such a request pauses RocketMQ's
  * clients for ten seconds. Thread-safe once all queues have been added.
  */
 final class ResetDelivery {

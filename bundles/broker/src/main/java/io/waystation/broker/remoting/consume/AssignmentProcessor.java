@@ -28,8 +28,9 @@ import java.util.stream.IntStream;
 
 /**
  * Implements server-side queue assignment across all broker groups that have a topic. Pull
- * consumers get disjoint subsets of the queues. POP consumers either all share every queue, or each
- * share their queues with a configured number of other group members. Runs on I/O threads.
+ * consumers get disjoint subsets of the queues. POP consumers share queues: depending on the
+ * configuration, each member reads either all queues, or its own queues plus those of a given
+ * number of other members. Runs on I/O threads.
  */
 public final class AssignmentProcessor {
     private final BrokerContext context;

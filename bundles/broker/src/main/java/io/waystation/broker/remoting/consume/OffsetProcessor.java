@@ -108,10 +108,10 @@ public final class OffsetProcessor {
     }
 
     /**
-     * Returns whether a consumer group without an offset starts at the queue's first message. For a
-     * push consumer this includes an empty queue: it would otherwise query the maximum offset next
-     * and skip the messages that arrived in between. Other consumers expose the result to the
-     * application, so they get no offset for an empty queue.
+     * Returns whether a consumer group without a committed offset starts at the queue's first
+     * message. A push consumer gets this start offset even if the queue is empty. Otherwise it
+     * would query the maximum offset next, and skip the messages that arrived in between. Other
+     * consumers get no offset for an empty queue, because they pass the result to the application.
      */
     private boolean startsAtFirst(String group, QueueIndex queue) {
         ConsumerSession session = sessions.consumers(group);
@@ -131,9 +131,8 @@ public final class OffsetProcessor {
         long queue = topic.queue(header.queueId());
         if (!context.replica().isMaster()) {
             // Reject the offset update instead of queueing it. A queued update could run after this
-            // replica is elected master. If that election lost messages, the update would bypass
-            // the check below, which keeps an offset from skipping messages that must be
-            // redelivered.
+            // replica is elected master, and would bypass the redelivery check below. If that
+            // election lost messages, the offset could then skip messages that must be redelivered.
             channel.respond(
                     request.response(
                             ResponseCode.SERVICE_NOT_AVAILABLE,

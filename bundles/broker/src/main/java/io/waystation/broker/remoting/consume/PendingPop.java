@@ -101,9 +101,9 @@ final class PendingPop extends PopCommand {
     }
 
     /**
-     * Returns whether a message in a retry topic is a POP retry. At feature level 1, a POP retry
-     * topic can have the same name as the retry topic of a push consumer group, and may then
-     * contain that group's messages.
+     * Returns whether a message in a retry topic is a POP retry. At feature level 1, the name of a
+     * POP retry topic can collide with that of a push consumer group's retry topic. The topic may
+     * then contain that group's messages too.
      */
     @Override
     protected boolean acceptsRetry(String retryTopic, ByteBuffer message) {

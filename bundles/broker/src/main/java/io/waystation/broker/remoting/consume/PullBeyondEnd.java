@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  * Handles a pull whose offset is beyond the last message that the master has applied to the queue.
  * Such an offset can be valid, because a slave can apply and deliver a message before the master
  * applies it. The offset is out of range only if it is also beyond the messages that the master has
- * proposed for replication. Both actions run on a reader thread.
+ * proposed for replication. Both callbacks run on a reader thread.
  *
  * @param await holds the pull until messages arrive
  * @param outOfRange redirects the pull to the given offset

@@ -152,8 +152,9 @@ public final class PullProcessor {
     }
 
     /**
-     * Completes each held pull that has timed out, whose consumer's zone is now served by this
-     * broker, or whose queue has a pending offset reset.
+     * Completes the held pulls that must not wait any longer. This is the case if the pull has
+     * timed out, this broker now serves its consumer's zone, or its queue has a pending offset
+     * reset.
      */
     public void expire() {
         held.expire(this::timeOut);
@@ -248,8 +249,7 @@ public final class PullProcessor {
                 // messages until it arrives, which is safe because clients also filter by tag.
                 return tagsHash -> true;
             }
-            // Every broker group has the trace topic, so this tests for a cluster with a single
-            // group.
+            // Count the broker groups through the routes of the trace topic, which every group has.
             if (context.routes().queues(Names.TRACE_TOPIC).size() == 1) {
                 // Query the client's subscriptions only if there is a single broker group.
                 // Concurrent queries from several groups can block all of the client's callback

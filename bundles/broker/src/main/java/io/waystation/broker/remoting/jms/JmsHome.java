@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  * Decides whether this group is the JMS home group, which stores all JMS state, and publishes the
  * route by which clients find it.
  *
- * <p>A group that stores JMS state remains the home permanently. While no group has such state, the
- * group chosen by the controller is the candidate and publishes the route. Mirroring or restoring a
- * backup may bring JMS state into another group. The candidate therefore accepts its first request
- * only while every other group has a master and none of them publishes the route.
+ * <p>A group that stores JMS state remains the home group permanently. Until then, the controller
+ * chooses a candidate, which publishes the route. However, another group may receive JMS state
+ * through mirroring or from a restored backup. The candidate therefore accepts its first request
+ * only if every other group has a master and none of them publishes the route.
  */
 public final class JmsHome {
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);

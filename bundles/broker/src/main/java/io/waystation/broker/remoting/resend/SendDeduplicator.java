@@ -34,8 +34,8 @@ import java.util.function.Consumer;
  */
 public final class SendDeduplicator {
     /**
-     * The maximum age of a stored message that a send can be a duplicate of. The age is measured
-     * from the time of the previous master's last record.
+     * How far back the log is searched for the original of a duplicate send, measured from the
+     * timestamp of the previous master's last record.
      */
     private static final long AGE_MS_MAX = TimeUnit.SECONDS.toMillis(10);
 
@@ -147,9 +147,9 @@ public final class SendDeduplicator {
     }
 
     /**
-     * Compares the messages of a send with the stored messages from a queue offset on, and returns
-     * the ids of the stored messages up to the first mismatch. Their offsets must be consecutive,
-     * because a response carries only the first offset of a batch.
+     * Compares the messages of a send with the stored messages that start at the given location.
+     * Returns the ids of the matching stored messages, up to the first mismatch. Their offsets must
+     * be consecutive, because a response carries only the first offset of a batch.
      */
     private List<String> identicalIds(
             TopicSettings topic, Location first, List<SentMessage> messages) {

@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Ensures that broadcasting consumers that are already running start at the first message of a
- * newly added queue. They keep their own offsets, and would otherwise start at the end of the queue
- * when they discover it. Confined to the group's executor.
+ * Makes running broadcast consumers start at the first message of a newly added queue. They store
+ * their offsets locally, and would otherwise start at the end of the queue when they discover it.
+ * Confined to the group's executor.
  */
 public final class AddedQueues {
     private final GroupView view;
@@ -21,8 +21,8 @@ public final class AddedQueues {
     private final NodeClock clock;
 
     /**
-     * The highest read queue count seen for each topic number. Consumers already have offsets in
-     * those queues.
+     * The highest read queue count seen so far, keyed by topic id. Consumers already have offsets
+     * in those queues.
      */
     private final Map<Integer, Integer> knownQueues = new HashMap<>();
 

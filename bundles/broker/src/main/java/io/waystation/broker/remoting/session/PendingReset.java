@@ -30,8 +30,8 @@ public final class PendingReset {
         /** Each member of a broadcasting group. */
         EACH_MEMBER,
         /**
-         * Each member of a broadcasting group that does not already start at the offset. Used for a
-         * newly added queue.
+         * Each member of a broadcasting group, except those that already start at the new offset.
+         * Used for a newly added queue.
          */
         ADDED_QUEUE
     }
@@ -57,8 +57,8 @@ public final class PendingReset {
     }
 
     /**
-     * Creates an offset reset that an earlier master started. The consumers that it affects are
-     * unknown, so any connection that uses a different offset is treated as one of them.
+     * Creates an offset reset that an earlier master started. The affected consumers are unknown,
+     * so the reset applies to every connection that pulls or commits at a different offset.
      */
     static PendingReset inherited(long offset, NodeClock clock) {
         PendingReset reset = new PendingReset(offset, Scope.GROUP, List.of(), clock);

@@ -89,9 +89,10 @@ public final class RedeliveryGuard {
     }
 
     /**
-     * Returns whether an offset commit is accepted. It is rejected if it skips messages that need
-     * redelivery, with two exceptions. A group member is redirected instead of rejected. The Puller
-     * API of Waystation's client, which the console also uses, may set any offset.
+     * Returns whether an offset commit may proceed without an error response. A commit that skips
+     * messages that need redelivery is rejected, with two exceptions. A group member gets no error,
+     * because its pulls are redirected instead. The Puller API of Waystation's client, which the
+     * console also uses, may set any offset.
      */
     public boolean admits(
             RemotingChannel channel,
@@ -118,7 +119,7 @@ public final class RedeliveryGuard {
      * Redirects the consumer to its group's committed offset if its pull would skip messages that
      * must be delivered again.
      *
-     * @param isFromPush whether the request itself shows that a push consumer sent it
+     * @param isFromPush whether the request identifies its sender as a push consumer
      */
     public void pulls(
             RemotingChannel channel, String group, long queue, long from, boolean isFromPush) {

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
  * keep their current assignment. Thread-safe.
  */
 final class ReturningMembers {
-    /** The time within which every live client has sent a heartbeat. */
+    /**
+     * How long to wait for consumers after an election. It exceeds the clients' heartbeat interval
+     * of 30 s.
+     */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(35);
 
     private volatile boolean isWaiting;

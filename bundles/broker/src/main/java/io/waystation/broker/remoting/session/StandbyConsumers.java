@@ -53,8 +53,8 @@ public final class StandbyConsumers {
     }
 
     /**
-     * Returns whether a member's offset commit is valid. It is invalid if it is left over from
-     * before the period in which the member's zone was not served.
+     * Returns whether a member's offset commit should be applied. It is ignored while the member is
+     * on standby, and afterwards if it is below the offset at which the member resumed.
      */
     boolean mayCommit(RemotingChannel channel, long queue, long offset) {
         if (isEmpty()) {

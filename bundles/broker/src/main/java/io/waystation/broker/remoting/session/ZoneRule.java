@@ -57,8 +57,8 @@ public final class ZoneRule {
      * Creates the rule of one broker.
      *
      * @param own this node's zone
-     * @param clients resolves client zones; clients of unknown zone form a separate zone that is
-     *     the same at every broker
+     * @param clients resolves client zones. All brokers treat the clients whose zone is unknown as
+     *     one additional zone
      */
     public ZoneRule(
             String own, ClientZones clients, RouteRegistry routes, BooleanSupplier isMaster) {

@@ -5,8 +5,8 @@ import io.waystation.broker.group.lifecycle.GroupStatus;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Waits until a replica has applied what its master had committed when the wait began. Not
- * thread-safe.
+ * Tracks a wait for a replica to catch up with the position that its master had committed when the
+ * wait began. Not thread-safe.
  */
 final class CatchUp {
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();

@@ -46,9 +46,9 @@ final class Dispute {
     }
 
     /**
-     * Returns whether the local version of the frame is the wrong one. If one log has dropped the
-     * frame's record, that log is wrong, regardless of the votes and of which replica is master.
-     * Otherwise the majority decides, and the master breaks a tie.
+     * Returns whether the local log is the one that has diverged at the disputed frame. If only one
+     * of two logs lacks the frame's record, that log has diverged, regardless of the votes and of
+     * which replica is master. Otherwise the majority decides, and the master breaks a tie.
      */
     boolean isLost(long appliedPosition) {
         return opponents()
@@ -60,11 +60,10 @@ final class Dispute {
     }
 
     /**
-     * Returns whether exactly one of the local log and the peer's log lacks this frame's record.
-     * This happens when a log has missed an offset gap, because it then stores all later records as
-     * no-ops. The rule does not apply in term generation 0, which has no gaps. Unrelated logs can
-     * have the same terms in that generation, and such a log must not be preferred merely because
-     * it is longer.
+     * Returns whether the disputed frame has a record in only one of the two logs. This happens
+     * when a log has missed an offset gap, because it then stores all later records as no-ops.
+     * Always returns false in term generation 0, which has no gaps. In that generation, unrelated
+     * logs can have the same terms, and the longer one must not win automatically.
      */
     private boolean isDroppedRecord(Vote vote) {
         return own.hasRecord() != vote.digest.hasRecord()

@@ -35,8 +35,8 @@ final class DivergenceRepair {
     private static final int SOURCELESS_ROUNDS_MAX = 20;
 
     /**
-     * The frame index that denotes a replica whose files are damaged but whose log has not
-     * diverged.
+     * The sentinel that replaces the index of the first diverged frame if the replica's files are
+     * damaged but its log has not diverged.
      */
     static final long NO_WRONG_FRAME = Long.MAX_VALUE;
 
@@ -149,8 +149,8 @@ final class DivergenceRepair {
         sources.removeIf(node -> !peers.containsKey(node) || !health.isHealthy(node));
         NodeId master = find(peers, Response::isFromMaster);
         sourcelessRounds = sources.isEmpty() ? sourcelessRounds + 1 : 0;
-        // Count the rounds in which a healthy in-sync replica is reported while this one is
-        // stopped. Several in a row prove that the group has a quorum without this replica.
+        // Count the consecutive rounds in which this replica is stopped and a healthy peer is in
+        // sync. Several such rounds prove that the group has a quorum without this replica.
         roundsWithoutThisReplica =
                 isStopped && !sources.isEmpty() ? roundsWithoutThisReplica + 1 : 0;
         if (sourcelessRounds == SOURCELESS_ROUNDS_MAX) {

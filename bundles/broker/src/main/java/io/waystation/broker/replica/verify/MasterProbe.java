@@ -29,8 +29,8 @@ public final class MasterProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MasterProbe.class);
 
     /**
-     * The number of consecutive polls in which a healthy master must respond. They take longer than
-     * a master keeps its role after losing its quorum or lease.
+     * The number of consecutive polls in which a healthy master must respond. These polls span more
+     * time than a master needs to step down after losing its quorum or lease.
      */
     private static final int ROUNDS_MIN = 4;
 

@@ -32,8 +32,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Continuously compares the positions and checksums of a replica's committed records with those of
- * its peers, under any strategy, and repairs the replica if it has diverged or is damaged. Uses its
- * own thread and channel; nothing is sent to a node that has not opened the channel. Thread-safe.
+ * its peers, and repairs the replica if it has diverged or is damaged. Works with every replication
+ * strategy, and uses its own thread and transport channel. Peers that have not opened that channel
+ * receive no messages. Thread-safe.
  */
 public final class ReplicaVerifier implements AutoCloseable {
     /** The kind of the alarm for a diverged replica. Its subject is the replica's node. */

@@ -12,10 +12,7 @@ import java.util.List;
 public abstract class PopFixture {
     public static final long INVISIBLE_MS = 10_000;
 
-    /**
-     * How long a test must advance the clock until an unordered POP delivery has been written to
-     * the log.
-     */
+    /** The delay before an unordered POP delivery is written to the log. */
     static final long LINGER_MS = 5;
 
     public GroupFixture group = new GroupFixture().started();
