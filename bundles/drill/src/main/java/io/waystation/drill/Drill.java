@@ -326,8 +326,10 @@ public final class Drill {
     }
 
     /**
-     * Waits until as many more sends have been acknowledged as the configured send rate produces in
-     * {@code ms} milliseconds.
+     * Waits for more sends to be acknowledged.
+     *
+     * @param ms determines the number of sends: the configured send rate multiplied by this
+     *     duration
      */
     private void awaitAcknowledged(int ms) {
         long target = history.acknowledgedCount() + options.ratePerSecond() * (long) ms / 1_000;

@@ -8,13 +8,14 @@ import java.util.List;
 /**
  * The parameters of a drill.
  *
- * @param faults the faults to inject, in order; the list repeats if there are more rounds
+ * @param faults the faults to inject, in order; the list repeats if there are more rounds than
+ *     faults
  * @param rounds the number of faults to inject
- * @param seed the random seed for fault times and target groups; the machine's timing also affects
- *     them
+ * @param seed the random seed for fault times and target groups. Runs with the same seed can still
+ *     differ, because they also depend on timing
  * @param ratePerSecond the total send rate of all producers, in messages per second
  * @param timeLimit the time after which no further round starts
- * @param siteLossBytesMax the maximum number of bytes that a site failover may lose, which is the
+ * @param siteLossBytesMax the maximum number of bytes that a site failover may lose; equal to the
  *     nodes' {@code dr.lag.bytesMax} setting
  */
 public record DrillOptions(

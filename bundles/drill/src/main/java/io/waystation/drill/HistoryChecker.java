@@ -82,9 +82,9 @@ final class HistoryChecker {
     }
 
     /**
-     * Returns the quarantined messages that their broker group no longer has. Not every quarantined
-     * message is lost: when a replica's entire store is quarantined, it also contains messages that
-     * the group still has.
+     * Returns the quarantined messages that are missing from their broker group. Not every
+     * quarantined message is lost, because a replica's entire store can be quarantined, including
+     * messages that the group still stores.
      */
     static Set<ObservedMessage> absentFrom(
             List<ObservedMessage> stored, Set<ObservedMessage> quarantined) {

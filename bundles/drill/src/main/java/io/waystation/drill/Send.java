@@ -23,7 +23,7 @@ public record Send(
         ACKNOWLEDGED,
         /** The send was rejected, and the client reports that the message is not stored. */
         FAILED,
-        /** The producer has no response that shows whether the message is stored. */
+        /** The send got no definite response, so the message may or may not be stored. */
         UNKNOWN
     }
 

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 /** Injects and repairs faults that affect an entire site. Not thread-safe. */
 final class SiteFaults {
     /**
-     * The duration of a network partition that must not cause a site failover. It is longer than
-     * the primary site's lease, so that an erroneous failover would have time to occur.
+     * The duration of the network partitions that the sites must tolerate without a failover. It
+     * exceeds the primary site's lease, so that an erroneous failover has time to occur.
      */
     private static final Duration TOLERATED_PARTITION = Duration.ofSeconds(15);
 
@@ -34,8 +34,8 @@ final class SiteFaults {
     private final Set<String> lostSites = new TreeSet<>();
 
     /**
-     * The body sizes of the messages in each retained store, keyed by the store's id. A retained
-     * store is a replica's former store, which was quarantined when it was replaced.
+     * The body size of each message in a quarantined store, grouped by store id. A replica's store
+     * is quarantined when it is replaced.
      */
     private final Map<String, Map<ObservedMessage, Integer>> retained = new HashMap<>();
 

@@ -58,8 +58,8 @@ public interface RaftGroup extends AutoCloseable {
     void handOver();
 
     /**
-     * Informs this member that another node has no member of this group. An election after a
-     * restart then does not wait for that node.
+     * Records that another node hosts no member of this group, so that the election after a restart
+     * does not wait for that node.
      */
     void reportEmpty(NodeId node);
 

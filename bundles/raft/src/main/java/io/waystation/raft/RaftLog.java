@@ -43,9 +43,9 @@ public interface RaftLog extends AutoCloseable {
     Map<NodeId, Long> followers();
 
     /**
-     * Returns the voters that were absent from the election after this member restarted. A
-     * restarted member waits a limited time for the other voters before it votes; these are the
-     * ones that did not respond. A voter is removed from the set when it connects.
+     * Returns the voters that missed the election after this member restarted. A restarted member
+     * waits a limited time for the other voters before it votes. A voter that does not respond in
+     * time stays in this set until it connects.
      */
     Set<NodeId> missingAtElection();
 

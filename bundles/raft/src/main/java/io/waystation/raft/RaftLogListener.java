@@ -63,9 +63,10 @@ public interface RaftLogListener {
     void beforeTruncate(long lastIndexKept);
 
     /**
-     * Called when the leader lacks frames that this member has committed in this group. This
-     * happens if the leader was elected by members whose disks were outdated copies. Called once,
-     * between {@link #beforeTruncate} and {@link #rebuildRequired}.
+     * Called when the leader's log is missing frames that this member has already committed. This
+     * happens if the leader was elected by members that run on stale copies of their disks. Only
+     * commits in this Raft group count. Called once, between {@link #beforeTruncate} and {@link
+     * #rebuildRequired}.
      */
     default void aheadOfLeader(NodeId leader) {
         // This notification is optional, because the rebuild does not depend on it.

@@ -3,17 +3,17 @@ package io.waystation.raft;
 import io.waystation.spi.Check;
 
 /**
- * The timeouts of a Raft member. A follower starts an election when it has had no heartbeat for
- * {@code electionTimeoutMs} plus a random delay of up to {@code electionDelayMs}, which prevents
- * split votes. A leader sends a heartbeat every tenth of {@code electionTimeoutMs}, and steps down
- * if no majority has responded for {@code electionTimeoutMs}.
+ * The timeouts of a Raft member. A follower starts an election when it has received no heartbeat
+ * for {@code electionTimeoutMs} plus a random delay of up to {@code electionDelayMs}. The random
+ * delay prevents split votes. A leader sends ten heartbeats per election timeout, and steps down if
+ * no majority responds within that timeout.
  *
  * @param electionTimeoutMs the election timeout, 100 to 60,000
  * @param electionDelayMs the maximum random delay, 10 to 60,000
  * @param snapshotIntervalS the interval between snapshots, 1 to 86,400. A snapshot is taken only if
- *     something was applied, and the log is then trimmed up to the previous snapshot
- * @param warmUpS the warm-up period after startup, 0 to 3,600. During this period the member is
- *     slow, so it lets others become candidates first when the connection to the leader closes
+ *     new entries were applied, and the log is then trimmed up to the previous snapshot
+ * @param warmUpS the warm-up period after startup, 0 to 3,600. A member is slow while it warms up,
+ *     so it delays its own candidacy when the connection to the leader closes
  */
 public record RaftTimes(
         int electionTimeoutMs, int electionDelayMs, int snapshotIntervalS, int warmUpS) {

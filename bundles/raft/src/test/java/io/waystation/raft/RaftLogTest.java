@@ -357,8 +357,8 @@ class RaftLogTest {
     }
 
     /**
-     * Writes records and trims the logs until the leader's current last index has been trimmed on
-     * every member except {@code excluded}.
+     * Writes records and trims the logs until every member except {@code excluded} has trimmed the
+     * frame that was the leader's last when this method was called.
      */
     private static void trim(
             RaftLogCluster members, List<String> acknowledged, LogMember excluded) {

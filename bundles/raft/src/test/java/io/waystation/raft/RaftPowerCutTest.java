@@ -43,8 +43,8 @@ class RaftPowerCutTest {
     private static final int IMAGES = Integer.getInteger("powercut.raft.images", 20);
 
     /**
-     * The number of post-crash disk images to check in the test that injects a durability fault.
-     * With only a few images, detecting the fault would depend on the I/O pattern of the run.
+     * The number of post-crash disk images to check when a durability fault is injected. It must be
+     * large enough to detect the fault regardless of the run's I/O pattern.
      */
     private static final int IMAGES_WITH_FAULT = 100;
 

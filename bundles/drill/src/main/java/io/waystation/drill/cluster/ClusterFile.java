@@ -29,9 +29,9 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes) {
             new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     /**
-     * The distance from a node's first port to its broker port in clusters created by the first
-     * Waystation release. That release did not store the broker port, and reserved no API or VIP
-     * ports below it.
+     * The offset of the broker port from a node's first port, in clusters created by the first
+     * Waystation release. That release did not store the broker port, and reserved no ports for the
+     * HTTP API or RocketMQ's VIP channel.
      */
     private static final int FIRST_RELEASE_BROKER_OFFSET = 4;
 

@@ -29,7 +29,7 @@ record ClusterNode(
         int brokerPort,
         @Nullable NodeProcess process) {
 
-    /** The address of nodes that have no network namespace of their own. */
+    /** The IP address of all nodes when the cluster does not use network namespaces. */
     static final String LOOPBACK = "127.0.0.1";
 
     /**

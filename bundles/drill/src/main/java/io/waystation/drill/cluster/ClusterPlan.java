@@ -67,7 +67,9 @@ public record ClusterPlan(
         return new ClusterPlan(nodeCount, groups, strategy, settings);
     }
 
-    /** A broker group and the nodes that have a replica of it, the preferred master first. */
+    /**
+     * A broker group and the nodes that host its replicas. The preferred master is listed first.
+     */
     public record Group(String name, List<String> nodes) {}
 
     static String node(int index) {

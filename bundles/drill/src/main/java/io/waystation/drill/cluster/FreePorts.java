@@ -9,9 +9,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Allocates loopback ports. A port that is unbound may still be assigned to a node that is starting
- * or was killed. To avoid such conflicts, each process claims a block of ports by binding the
- * block's first port, and then allocates from that block in rotation. Thread-safe.
+ * Allocates loopback ports. An unbound port is not necessarily free: it may belong to a node that
+ * is starting or was killed. To avoid conflicts, each process reserves a block of ports by binding
+ * the block's first port, and allocates round-robin from that block. Thread-safe.
  */
 public final class FreePorts {
     /**

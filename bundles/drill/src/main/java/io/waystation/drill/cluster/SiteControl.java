@@ -122,8 +122,9 @@ public final class SiteControl implements AutoCloseable {
     }
 
     /**
-     * Returns the quarantine entries that are stored on the given node. They must be filtered,
-     * because the API lists the entries of all nodes. Earlier releases list only the local ones.
+     * Returns the quarantine entries that are stored on the given node. The API response is
+     * filtered, because it lists the entries of all nodes. (Earlier releases list only the queried
+     * node's entries.)
      */
     private static List<JsonNode> quarantineOf(ApiClient api, String node) {
         List<JsonNode> own = new ArrayList<>();

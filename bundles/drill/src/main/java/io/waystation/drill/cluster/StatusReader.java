@@ -50,9 +50,9 @@ final class StatusReader implements AutoCloseable {
     }
 
     /**
-     * Returns the client credentials. Their file is looked for again on each call until it exists.
-     * A node that was restored from a backup already has access control enabled, but creates the
-     * file only at its first start.
+     * Returns the client credentials, loading them as soon as their file exists. The file can
+     * appear late: a node restored from a backup already has access control enabled, but creates
+     * the file only at its first start.
      */
     private Optional<Credentials> credentials() {
         if (credentials.isEmpty()) {

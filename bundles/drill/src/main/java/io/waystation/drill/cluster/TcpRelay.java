@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A TCP proxy to a local port that can simulate network faults. Like a network that drops packets,
- * it preserves TCP's guarantees: {@linkplain #hold held} data arrives later, or never if either end
- * closes the connection first. The end of the stream is held as well.
+ * A TCP proxy to a local port that can simulate network faults. It simulates packet loss as an
+ * application sees it: {@linkplain #hold held} data is delayed, and is lost only if either end
+ * closes the connection first. EOF is delayed in the same way.
  *
  * <p>Thread-safe. Each direction of a connection has a virtual thread.
  */

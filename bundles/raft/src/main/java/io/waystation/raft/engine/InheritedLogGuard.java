@@ -16,13 +16,13 @@ import io.waystation.spi.log.MessageLog;
 import java.util.function.LongSupplier;
 
 /**
- * Detects that the leader lacks frames that this member has applied. This happens if an unclean
- * election discarded them before this Raft group began, or if the leader was elected by members
- * with outdated disks.
+ * Detects that the leader's log is missing frames that this member has applied. This happens if an
+ * unclean election discarded them before this Raft group started, or if the leader was elected by
+ * members with stale disks.
  *
  * <p>Raft assumes that applied entries never conflict, so SOFAJRaft would acknowledge the leader's
- * entries without storing them. This guard instead has the member's conflicting frames quarantined
- * and the member rebuilt. Thread-safe.
+ * entries without storing them. Instead, this guard notifies the listener, which quarantines the
+ * conflicting frames and rebuilds the member. Thread-safe.
  */
 final class InheritedLogGuard implements LogOwner {
     private static final long NO_CONFLICT = -1;
@@ -104,9 +104,8 @@ final class InheritedLogGuard implements LogOwner {
             return NO_CONFLICT;
         }
         if (conflicts(previous, request.getPrevLogTerm())) {
-            // The entry that precedes the request's entries conflicts. The leader will retry at
-            // earlier indexes until the logs match, so report the conflict only if this log has no
-            // earlier frame.
+            // The terms differ at prevLogIndex. The leader will retry at earlier indexes until the
+            // logs match, so report the conflict only if this log has no earlier frame.
             return previous == first ? first : NO_CONFLICT;
         }
         for (int i = 0; i < request.getEntriesCount() && previous + i < bounds.lastIndex(); i++) {

@@ -250,7 +250,8 @@ final class SofaMember implements GroupChannel.ConnectionListener, AutoCloseable
     /**
      * Changes the election timeout.
      *
-     * @param timeoutMs the time without a heartbeat after which this member votes for another
+     * @param timeoutMs how long this member must go without a heartbeat before it grants votes to
+     *     other members
      * @param candidacyDelayMs the minimum additional delay before this member becomes a candidate
      *     itself
      */

@@ -134,8 +134,8 @@ final class SofaRaftLog extends StateMachineAdapter implements RaftLog {
     }
 
     /**
-     * Initializes the log for this member. The member number is stored last, so that an
-     * initialization that a crash interrupted is repeated at the next start.
+     * Initializes the log for this member. The member number is stored last, so that the next start
+     * repeats the initialization if a crash interrupts it.
      */
     private void initializeLog(LogMetaVotes votes) {
         MessageLog log = options.log();

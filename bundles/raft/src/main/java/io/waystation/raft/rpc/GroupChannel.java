@@ -160,8 +160,9 @@ public final class GroupChannel implements ChannelListener, AutoCloseable {
     }
 
     /**
-     * Sets the heartbeat interval and election timeout of the replicators, so that a timeout that
-     * was shortened for an election does not apply once this member leads.
+     * Sets the heartbeat interval and election timeout of the replicators. Otherwise, a timeout
+     * that was shortened for an election would remain in effect after this member becomes the
+     * leader.
      */
     public void setReplicatorTimeouts(int heartbeatMs, int electionTimeoutMs) {
         ReplicatorGroup replicatorGroup = replicators;

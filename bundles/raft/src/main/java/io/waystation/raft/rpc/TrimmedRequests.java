@@ -14,20 +14,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * Rewrites a leader's AppendEntries requests that refer to frames that have been trimmed from its
- * log. A follower that needs those frames cannot catch up from the log, so it is sent a snapshot
- * request instead. Thread-safe.
+ * Rewrites a leader's AppendEntries requests if they refer to trimmed frames. A follower that needs
+ * those frames cannot catch up from the log, so it is sent a snapshot request instead. Thread-safe.
  */
 final class TrimmedRequests {
     /** The id of the last snapshot request sent to each member. */
     private final Map<String, Long> snapshotRequestIds = new ConcurrentHashMap<>();
 
     /**
-     * Returns the request to send, which is the given one unless it refers to trimmed frames.
+     * Returns the request to send. A request that refers to trimmed frames is replaced.
      *
      * @param isInFlight tests whether the request with a given id is still in flight
-     * @return null if nothing should be sent. SOFAJRaft pipelines requests, and entries are useless
-     *     while a snapshot request is in flight
+     * @return null if the request must be dropped. SOFAJRaft pipelines requests, but a follower
+     *     cannot use further entries while its snapshot request is in flight
      */
     @Nullable Message replace(long requestId, Message request, LongPredicate isInFlight) {
         if (!(request instanceof AppendEntriesRequest append)) {

@@ -74,8 +74,8 @@ public final class VoteGate {
      *
      * @param isRestart whether the member is restarting; a new member cannot have lost any state,
      *     so its vote is not restricted
-     * @param waitMs how long to wait for missing voters, counted from when the most recent voter
-     *     appeared
+     * @param waitMs how long to wait for missing voters; the wait restarts on the first contact
+     *     with each voter
      * @param clockNs a monotonic clock
      */
     public VoteGate(String group, boolean isRestart, long waitMs, LongSupplier clockNs) {
@@ -173,7 +173,8 @@ public final class VoteGate {
         boolean isNoMember =
                 response instanceof ErrorResponse error
                         && error.getErrorCode() == RaftError.ENOENT.getNumber();
-        // A granted pre-vote shows that the voter's log is no longer than this one.
+        // A granted pre-vote implies that this member's log is at least as up to date as the
+        // voter's.
         boolean isNotLonger = isNoMember || (vote != null && vote.getGranted());
         RequestVoteResponse refusal =
                 decide(others.get(), voter, isNotLonger ? EMPTY : null, request);

@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Replaces SOFAJRaft's snapshot storage for a log whose owner persists the applied state itself. It
- * stores only the known commit index, called the mark, so that startup need not replay the entire
- * log. SOFAJRaft is never allowed to complete or copy a snapshot. After a snapshot it would stop
- * sending earlier entries, which other members may still need.
+ * A replacement for SOFAJRaft's snapshot storage, used when the log's owner persists the applied
+ * state itself. It stores only a checkpoint of the commit index (the mark), so that startup need
+ * not replay the entire log.
+ *
+ * <p>It never lets SOFAJRaft complete or copy a snapshot. After a snapshot, SOFAJRaft would stop
+ * replicating earlier entries, which other members may still need.
  */
 public final class CommittedMark implements SnapshotStorage {
     private static final Logger log = LoggerFactory.getLogger(CommittedMark.class);

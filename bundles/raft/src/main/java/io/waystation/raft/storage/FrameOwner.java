@@ -8,8 +8,8 @@ import io.waystation.spi.store.StoreDamagedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls the applying and trimming of the log behind a {@link MessageLogStorage}. Methods are
- * called on the log's writer thread unless they are marked as thread-safe.
+ * Decides how the frames of a {@link MessageLogStorage} are applied and trimmed. Methods are called
+ * on the log's writer thread unless they are marked as thread-safe.
  */
 public interface FrameOwner {
 

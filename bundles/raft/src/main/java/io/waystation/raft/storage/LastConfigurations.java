@@ -18,7 +18,10 @@ final class LastConfigurations {
     private static final String NAME = "raft-configurations";
     private static final int HEADER_LENGTH = Long.BYTES + Long.BYTES + Integer.BYTES;
 
-    /** The number of Raft configurations to keep. It is more than can be uncommitted at once. */
+    /**
+     * The number of Raft configurations to keep. It exceeds the maximum number of uncommitted
+     * configurations.
+     */
     private static final int KEPT_MAX = 32;
 
     private final LogMeta meta;

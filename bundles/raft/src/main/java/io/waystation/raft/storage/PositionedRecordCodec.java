@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The codec for proposals that are already batch records with a position assigned by the leader.
- * Empty data, or a record that does not continue the log, becomes a no-op. All members reach the
- * same result, because their preceding logs are identical. A record that declares an offset gap may
- * start at any higher position.
+ * The codec for proposals that are already batch records, with a log position assigned by the
+ * leader. A record must start at the end of the log, or at any higher position if it declares an
+ * offset gap. Any other record, and empty data, is stored as a no-op. All members make the same
+ * decision, because their logs are identical up to that point.
  */
 public final class PositionedRecordCodec implements RecordCodec {
 

@@ -34,8 +34,8 @@ public final class StoreFrames implements FrameOwner {
     }
 
     /**
-     * Returns the first index that SOFAJRaft has kept. The store may retain earlier frames, which
-     * are hidden.
+     * Returns the first index that SOFAJRaft has not trimmed. The store may still hold earlier
+     * frames, but SOFAJRaft does not see them.
      */
     @Override
     public long firstIndex() {

@@ -15,9 +15,9 @@ import java.util.OptionalInt;
 
 class MemberNumberTest {
     /**
-     * Earlier releases stored no member number for a group's initial members. A joining member that
-     * stopped during initialization has no number either. It has no stored term yet, however, so it
-     * is not mistaken for an initial member.
+     * Earlier releases stored no member number for a group's initial members. A joining member also
+     * has no number if it stopped during initialization. The stored term distinguishes the two,
+     * because such a joining member has none yet.
      */
     @Test
     void logWithVoteButNoNumberBelongsToFounder(@TempDir Path directory) {

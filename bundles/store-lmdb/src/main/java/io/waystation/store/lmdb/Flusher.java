@@ -209,8 +209,8 @@ final class Flusher implements Runnable {
         sources.segments().write(generation.part(), frames);
         StoredEnd end = sources.segments().end();
         Segment[] segments = sources.segments().all();
-        // Persist the trim position as of this generation, not the current one. In async mode, a
-        // later frame that trims further can still be lost in a power failure.
+        // Persist this generation's trim position rather than the current one. The current one may
+        // come from a later frame, which a power failure can still lose in async mode.
         long trimmed = generation.trimmedPosition();
         state.write(
                 new StateMeta(

@@ -155,9 +155,10 @@ final class Indexer {
     }
 
     /**
-     * Returns the oldest frozen (immutable) generation, or null if there is none. If only the
-     * active generation exists and {@code evenIfNotFull} is true, freezes and returns that
-     * generation, provided that it is not empty.
+     * Returns the oldest frozen (immutable) generation, or null if there is none.
+     *
+     * @param evenIfNotFull whether to freeze and return the active generation if it is the only one
+     *     and is not empty
      */
     synchronized @Nullable Generation oldest(boolean evenIfNotFull) {
         if (generations.length == 1) {

@@ -164,9 +164,12 @@ final class LmdbMessageFinder implements MessageFinder {
     }
 
     /**
-     * The cached result of a search for the earliest message. No message lies between {@code
-     * trimmedPosition} and {@code position}. {@code timeMs} is the store time of the first message
-     * from {@code position} on, or -1 if there was none.
+     * The cached result of a search for the earliest message.
+     *
+     * @param trimmedPosition the trim position at the time of the search
+     * @param position the position at which the search stopped; no message lies between the trim
+     *     position and this one
+     * @param timeMs the store time of the earliest message, or -1 if none was found
      */
     private record Earliest(long trimmedPosition, long position, long timeMs) {}
 }

@@ -109,8 +109,8 @@ final class LmdbQueueIndex implements QueueIndex {
 
     @Override
     public long nextOffset() {
-        // Read the end of the last log gap first and the queue's end offset second. With this
-        // order, a reader that sees a gap also sees all messages that were applied before the gap.
+        // The order of these two reads matters. Reading the gap first ensures that a reader that
+        // sees a log gap also sees all messages that were applied before it.
         long gapEnd = sources.gaps().end();
         return Math.max(gapEnd, end());
     }

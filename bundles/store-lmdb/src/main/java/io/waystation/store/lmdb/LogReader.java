@@ -181,8 +181,9 @@ final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Returns the first readable log position after {@code position}, which lies in a gap or before
-     * the start of the log. Returns -1 if there is none.
+     * Returns the next readable log position, or -1 if there is none.
+     *
+     * @param position a position in a gap or before the start of the log
      */
     private long nextPositionAfter(long position) {
         Segment segment = sources.segments().at(position);

@@ -24,8 +24,8 @@ final class ScrubPass implements StoreScrub {
     private final StoreHealth health;
 
     /**
-     * The store damage that was already recorded when this pass started. It is cleared if the pass
-     * finds no damage. Null if none was recorded or the pass skips some segments.
+     * The damage that the store had recorded before this pass started. A pass that finds no damage
+     * clears that record. Null if no damage was recorded or if the pass skips some segments.
      */
     private @Nullable StoreDamage knownAtStart;
 

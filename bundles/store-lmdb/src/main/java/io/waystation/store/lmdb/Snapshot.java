@@ -61,8 +61,8 @@ final class Snapshot {
         Path temporary = temporaryPath(target);
         Directories.delete(temporary);
         Directories.create(temporary);
-        // Retention may drop a segment after the state, which lists it, has been copied. The
-        // segment can still be copied, because its files are not deleted until the snapshot is
+        // The copied state may list a segment that retention drops before the segments are copied.
+        // That segment is still copied, because its files are not deleted until the snapshot is
         // complete.
         state.copyTo(temporary.resolve("state"));
         segments.copyTo(temporary.resolve("segments"));

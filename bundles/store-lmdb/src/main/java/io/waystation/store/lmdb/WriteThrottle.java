@@ -78,9 +78,9 @@ final class WriteThrottle {
     }
 
     /**
-     * Returns the factor by which appends are made slower than the flush rate. Under sustained
-     * load, the unflushed backlog stabilizes where the factor is 1. If the flush rate is
-     * overestimated, the backlog stabilizes at a higher level, but still below capacity.
+     * Returns the ratio of the flush rate to the permitted append rate. Under sustained load, the
+     * unflushed backlog settles at the level where this ratio is 1. If the flush rate is
+     * overestimated, the backlog settles at a higher level, but still below capacity.
      */
     static double slowdown(double excess) {
         return excess < EXCESS_AT_MAX_SLOWDOWN ? excess / (1 - excess) : SLOWDOWN_MAX;

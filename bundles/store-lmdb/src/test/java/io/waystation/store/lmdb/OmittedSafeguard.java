@@ -19,8 +19,8 @@ enum OmittedSafeguard {
      */
     JOURNAL_FSYNC,
     /**
-     * Omits the fsync of the journal's directory, so the journal continues in a file whose name is
-     * not durable.
+     * Omits the fsync of the journal's directory, so frames are written to a new file whose
+     * directory entry is not durable.
      */
     JOURNAL_DIRECTORY_FSYNC,
     /**

@@ -306,8 +306,8 @@ final class PageDamageTest {
     }
 
     /**
-     * Opens a store and exhausts its budget of LMDB pages to check at startup, as the files of a
-     * large store would.
+     * Opens a store and simulates a large one by using up the budget for precautionary LMDB page
+     * checks.
      */
     private static LmdbGroupStore openAsLargeStore(Path storeDirectory) {
         LmdbGroupStore store = open(storeDirectory);

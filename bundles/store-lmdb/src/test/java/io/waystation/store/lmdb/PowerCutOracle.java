@@ -97,8 +97,8 @@ final class PowerCutOracle {
     }
 
     /**
-     * Returns whether a pending log reset restarts the log at the given position. A recovered log
-     * that ends there has therefore been reset.
+     * Returns whether a pending reset restarts the log at the given position. If the recovered log
+     * ends at that position, the reset took effect before the crash.
      */
     boolean isResetTo(long endPosition) {
         return resetPosition == endPosition;

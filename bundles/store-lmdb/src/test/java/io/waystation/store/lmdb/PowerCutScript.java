@@ -17,10 +17,10 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Generates the frames that a test run writes, and thereby the expected content of its store. Each
- * frame is determined by the seed, the preceding frames, and the number of times that the log was
- * opened or truncated. A run can therefore be reproduced from its progress events alone. A frame
- * that replaces a lost frame has different content. Not thread-safe.
+ * Generates the frames that a test run writes, which define the expected content of its store. Each
+ * frame depends only on the seed, the preceding frames, and how often the log was opened or
+ * truncated. A run can therefore be reproduced from its recorded events (see {@link
+ * PowerCutOracle}). A frame that replaces a lost frame has different content. Not thread-safe.
  */
 final class PowerCutScript {
     static final int QUEUES = 5;

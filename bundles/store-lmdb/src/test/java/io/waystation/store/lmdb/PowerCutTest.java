@@ -27,9 +27,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records the system calls of a complete store, both journal and LMDB, simulates power failures at
- * seeded points, and verifies the resulting disk images. Also checks that the omission of each
- * safeguard is detected. Requires {@code strace} and permission to use it.
+ * Tests that a complete store, both journal and LMDB, survives power failures. It records the
+ * store's system calls, simulates failures at points chosen with a fixed random seed, and verifies
+ * the resulting disk images. It also checks that each {@link OmittedSafeguard} is detected.
+ * Requires {@code strace} and permission to use it.
  */
 @Tag("storage")
 final class PowerCutTest {

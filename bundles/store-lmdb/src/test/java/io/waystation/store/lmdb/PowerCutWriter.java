@@ -20,9 +20,10 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The child process whose writes are recorded. It opens a store, verifies it against the events of
- * earlier processes, and appends the script's frames. All sizes are tiny, so that segments are
- * constantly created and sealed, journal files recycled and messages trimmed.
+ * The child process whose disk operations the power failure test records. It opens a store,
+ * verifies it against the event file that previous writer processes left, and appends frames from a
+ * {@link PowerCutScript}. The store's size limits are tiny, so that it constantly creates and seals
+ * segments, recycles journal files and trims messages.
  */
 final class PowerCutWriter {
     private static final Map<String, String> SMALL =
@@ -132,9 +133,8 @@ final class PowerCutWriter {
     }
 
     private void append(int count) {
-        // Recording this event makes the oracle, which models the store's expected content,
-        // generate the frames to append. Other processes generate the same frames by replaying the
-        // event.
+        // This event makes the PowerCutOracle generate the frames to append. Other processes
+        // generate the same frames by replaying the event.
         recordEvent("append " + count);
         long last = oracle.script().lastIndex();
         List<LogFrame> frames = oracle.script().last(count).stream().map(Entry::frame).toList();

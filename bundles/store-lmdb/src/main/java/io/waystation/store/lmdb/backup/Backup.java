@@ -71,7 +71,7 @@ public final class Backup {
         return manifest.origin();
     }
 
-    /** Returns the log position before which the backup contains all data. */
+    /** Returns the log position up to which the backup is complete (exclusive). */
     public long position() {
         return manifest.position();
     }

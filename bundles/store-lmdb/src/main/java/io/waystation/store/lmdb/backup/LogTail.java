@@ -39,8 +39,8 @@ final class LogTail {
                         out.accept(frame);
                     }
                 });
-        // Check that no new master replaced frames during the copy. Checking the last frame of each
-        // term suffices: if its term is unchanged, so are all frames before it.
+        // Check that no new master replaced frames during the copy. It is enough to check the last
+        // frame of each term: if that frame still has the same term, no earlier frame has changed.
         lastOfTerm.forEach(
                 (term, index) -> {
                     if (!read(log, index).term().equals(term)) {

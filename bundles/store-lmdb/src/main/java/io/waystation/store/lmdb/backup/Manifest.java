@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * The manifest of a group's backup. Its text has one line per property, one line per file, and a
  * final line with the checksum of all preceding lines.
  *
- * @param position the log position before which the backup contains all data
+ * @param position the log position up to which the backup is complete (exclusive)
  */
 record Manifest(BackupOrigin origin, long position, List<BackupFile> files) {
     static final String FILE_NAME = "manifest";

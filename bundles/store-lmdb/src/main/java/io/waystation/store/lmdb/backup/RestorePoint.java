@@ -162,18 +162,18 @@ public final class RestorePoint {
         return backup;
     }
 
-    /** Returns the log position before which all data is restored. */
+    /** Returns the log position up to which data is restored (exclusive). */
     public long position() {
         return end.position;
     }
 
     /**
      * Restores a store to this restore point, as {@link Backup#restoreTo} does for a whole backup.
-     * The broker replays the frames after the snapshot when it opens the store.
+     * When the broker opens the store, it replays the frames that are newer than the snapshot.
      *
-     * @param offsetGap the gap to leave between the backup's end and the positions and offsets of
-     *     new messages. With 0, new messages reuse positions and offsets that were assigned after
-     *     the restore point
+     * @param offsetGap how far beyond the backup's end position the positions and offsets of new
+     *     messages start. If it is 0, they continue from the restore point and reuse values that
+     *     were assigned after it
      */
     public void restoreTo(Path store, boolean replaces, long offsetGap) {
         Backup.install(

@@ -29,7 +29,7 @@ final class SnapshotReader {
         this.directory = directory;
     }
 
-    /** Returns the log position before which the snapshot contains all data. */
+    /** Returns the log position up to which the snapshot is complete (exclusive). */
     long endPosition() {
         return end().position();
     }

@@ -54,8 +54,10 @@ final class PageCheck {
     }
 
     /**
-     * Limits the traversal to about {@code stepBytes}, starting at the given key, or at the first
-     * key if it is null.
+     * Limits the traversal to one step of an incremental check.
+     *
+     * @param key the key at which to start, or null for the first key
+     * @param stepBytes the approximate number of bytes to read
      */
     void limit(byte @Nullable [] key, long stepBytes) {
         fromKey = key;
@@ -84,9 +86,9 @@ final class PageCheck {
     }
 
     /**
-     * Checks only the pages that a single cursor move from or to a key can visit. These are the
-     * pages on the paths from the root to the key's leaf and to the two adjacent leaves. If they
-     * are intact, adds the key range of the key's leaf to {@code checked} and returns true.
+     * Checks only the pages that one cursor move from or to a key can visit: the paths from the
+     * root to the key's leaf and to its two neighboring leaves. If they are intact, adds the leaf's
+     * key range to {@code checked} and returns true.
      */
     boolean runAround(byte[] key, CheckedKeys checked) throws IOException {
         Leaf leaf = descend(key, false);
@@ -126,7 +128,7 @@ final class PageCheck {
         return null;
     }
 
-    /** The key range {@code [low, high)} of a leaf; null is unbounded. */
+    /** The key range {@code [low, high)} of a leaf page. A null bound means unbounded. */
     private static final class Leaf {
         private byte @Nullable [] low;
         private byte @Nullable [] high;
@@ -174,8 +176,8 @@ final class PageCheck {
             return null;
         }
         TreePage page = new TreePage(read(number, meta.pageBytes()), height == 1);
-        // LMDB's free-page tree has native integers as keys, and its branch pages may have only one
-        // child.
+        // Skip the key order and child count checks for LMDB's free-page tree. Its keys are
+        // native-endian integers, and its branch pages may have a single child.
         boolean isIntact =
                 page.isWellFormed(number)
                         && (isFreeTree

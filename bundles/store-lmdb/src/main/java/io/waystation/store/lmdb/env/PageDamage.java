@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The invalid pages of an LMDB file, as the key ranges that cursors must avoid. All other keys
- * remain readable.
+ * Describes the invalid pages of an LMDB file by the key ranges that cursors must avoid. All other
+ * keys remain readable.
  *
- * @param problem names the file and the first invalid page
+ * @param problem an error message that names the file and the first invalid page
  */
 record PageDamage(String problem, List<KeyGap> gaps, boolean isTruncated) {
 

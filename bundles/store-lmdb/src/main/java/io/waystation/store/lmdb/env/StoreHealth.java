@@ -67,7 +67,8 @@ public final class StoreHealth {
             health.damage = new StoreDamage(read(marker), 0);
         }
         try {
-            // No fsync: the marker must survive an abort of the process, not a power failure.
+            // The marker needs no fsync, because it only has to survive a process crash, not a
+            // power failure.
             Files.write(directory.resolve(IN_USE), new byte[0]);
         } catch (IOException e) {
             LOG.warn("Cannot create {}: {}", directory.resolve(IN_USE), e.toString());

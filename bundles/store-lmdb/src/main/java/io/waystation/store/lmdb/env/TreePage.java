@@ -8,12 +8,22 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A copy of a branch or leaf page of LMDB. Call {@link #isWellFormed} before any other method.
+ * A copy of an LMDB branch or leaf page. Call {@link #isWellFormed} before any other method. A page
+ * has this layout:
  *
- * <p>Page: number (int64), 2 bytes, flags, end of the node offsets, start of the nodes (int16
- * each), node offsets (int16 each). Node: data length (int32), flags, key length (int16 each), key,
- * data. A branch's node has no data, and holds its child's number in the first six bytes. A leaf's
- * node may hold the number of an overflow page as its data.
+ * <pre>
+ *  0  int64    page number
+ *  8  int16    ignored
+ *  10 int16    flags
+ *  12 int16    offset at which the array of node offsets ends
+ *  14 int16    offset at which the nodes start
+ *  16 int16[]  offset of each node
+ *  </pre>
+ *
+ * <p>A node consists of the data length (int32), the flags (int16), the key length (int16), the key
+ * and the data. In a branch page, a node has no data, and its first six bytes hold the child's page
+ * number. In a leaf page, the data is either the value or the number of the value's first overflow
+ * page.
  */
 final class TreePage {
     private static final int FLAGS_AT = 10;
@@ -79,10 +89,13 @@ final class TreePage {
         return next == page.limit();
     }
 
-    /** Returns whether the keys ascend within {@code [low, high)}; null is unbounded. */
+    /**
+     * Returns whether the keys are in ascending order and lie within {@code [low, high)}. A null
+     * bound means unbounded.
+     */
     boolean isOrdered(byte @Nullable [] low, byte @Nullable [] high) {
         byte[] previous = low;
-        // The first key of a branch is not used.
+        // LMDB ignores the first key of a branch page.
         for (int i = isLeaf ? 0 : 1; i < count(); i++) {
             byte[] key = key(i);
             if (Arrays.compareUnsigned(previous, key) >= (i == 0 ? 1 : 0)) {
@@ -115,7 +128,10 @@ final class TreePage {
         return unsigned(node(index) + 4) == NODE_OVERFLOWS;
     }
 
-    /** Returns a leaf's value, or the number of its first overflow page. */
+    /**
+     * Returns the data of a leaf node: either its value or the number of the value's first overflow
+     * page.
+     */
     ByteBuffer data(int index) {
         int node = node(index);
         int length = overflows(index) ? Long.BYTES : (int) low(node);

@@ -58,8 +58,8 @@ public final class LogGaps {
     }
 
     /**
-     * Returns the end of the last gap, or 0 if there is none. No queue's next offset is lower than
-     * this value.
+     * Returns the end position of the last gap, or 0 if there is none. This is also a lower bound
+     * for every queue's next offset, because a gap advances queue offsets as well as log positions.
      */
     public long end() {
         long[] current = bounds;

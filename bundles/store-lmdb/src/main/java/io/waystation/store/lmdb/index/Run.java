@@ -9,8 +9,8 @@ public interface Run {
     long firstOffset();
 
     /**
-     * Returns the offset after the last message before this run. Any offsets from there up to
-     * {@link #firstOffset} are a gap.
+     * Returns the end offset (exclusive) of the queue's messages before this run. If it is less
+     * than {@link #firstOffset}, the offsets in between were skipped.
      */
     long previousEndOffset();
 

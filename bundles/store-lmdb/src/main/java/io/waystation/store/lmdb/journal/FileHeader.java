@@ -45,8 +45,8 @@ record FileHeader(
     /** The length of the header and of the trailer, which is one device block. */
     static final int LENGTH = 4096;
 
-    private static final long HEADER_MAGIC = 0x57_53_4A_4F_55_52_4E_31L; // WSJOURN1
-    private static final long TRAILER_MAGIC = 0x57_53_4A_4E_45_58_54_31L; // WSJNEXT1
+    private static final long HEADER_MAGIC = 0x57_53_4A_4F_55_52_4E_31L; // ASCII "WSJOURN1"
+    private static final long TRAILER_MAGIC = 0x57_53_4A_4E_45_58_54_31L; // ASCII "WSJNEXT1"
     private static final int VERSION = 1;
     private static final int CRC_AT = 80;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * A pool of preallocated journal files. Each has been written over its full length, so that an
+ * A pool of preallocated journal files. Every block of these files has already been written, so an
  * fsync never waits for the file system to allocate blocks. A background task keeps one spare file
  * ready. Thread-safe.
  */

@@ -157,12 +157,12 @@ public final class Journal implements AutoCloseable {
     /**
      * Writes frames as one batch, without an fsync. They are visible to readers on return.
      *
-     * @param frames frames with consecutive indexes from {@code lastIndex + 1} and non-decreasing
-     *     terms; each record must start at {@code endPosition} and be intact, as its checksum is
-     *     not verified here
-     * @throws WaystationException {@code RETRY} if the disk or the journal is full, or {@code
-     *     ERROR} if a frame does not continue the log, and nothing was appended in either case;
-     *     {@code FATAL} if the write failed
+     * @param frames the frames to append. Their indexes must be consecutive from {@code lastIndex +
+     *     1}, and their terms must not decrease. Each record must start at the log's {@code
+     *     endPosition} and must be intact, because its checksum is not verified here
+     * @throws WaystationException {@code RETRY} if the disk or the journal is full; {@code ERROR}
+     *     if a frame does not continue the log; {@code FATAL} if the write failed. After {@code
+     *     RETRY} or {@code ERROR}, nothing was appended
      */
     public void append(List<LogFrame> frames) {
         try {

@@ -5,12 +5,12 @@ import io.waystation.spi.Check;
 /**
  * The size settings of a journal.
  *
- * @param fileBytes the size of each file, except the first file and any file for a single larger
- *     frame; a multiple of 4 KiB
- * @param firstFileBytes the size of a new journal's first file, which is small so that a node
- *     starts quickly; a multiple of 4 KiB
- * @param totalBytesMax the maximum total size of the live files; appends are refused when the flush
- *     to LMDB is so far behind that another file would exceed it
+ * @param fileBytes the standard file size, a multiple of 4 KiB. It does not apply to the first
+ *     file, or to a file created for an oversized frame
+ * @param firstFileBytes the size of a new journal's first file, a multiple of 4 KiB. It is small so
+ *     that a node starts quickly
+ * @param totalBytesMax the maximum total size of the files that hold frames. Appends are rejected
+ *     if another file would exceed it, which happens when the flush to LMDB falls behind
  * @param recycledFilesMax the maximum number of unused files that are kept for reuse
  * @param diskReserveBytes the free space that must remain after a file is created, so that the
  *     journal can still be flushed to LMDB on an almost full disk

@@ -3,8 +3,7 @@ package io.waystation.store.lmdb.journal;
 import io.waystation.spi.log.FrameKind;
 
 /**
- * The mutable end of a journal's log: the values from which the next frame must continue. Not
- * thread-safe.
+ * Tracks the end of a journal's log, where the next frame is appended. Mutable and not thread-safe.
  */
 final class LogEnd {
     long index;

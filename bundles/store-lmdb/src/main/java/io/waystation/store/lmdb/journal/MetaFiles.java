@@ -14,12 +14,18 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * Stores small metadata values, each in its own file that is replaced atomically. The layout is
- * big-endian: magic (8 bytes), length of the value (int32), CRC-32C of length, name and value
- * (int32), value. Thread-safe.
+ * Stores small metadata values, each in its own file that is replaced atomically. Thread-safe. The
+ * file layout is big-endian:
+ *
+ * <pre>
+ *  0  int64  magic number
+ *  8  int32  length of the value
+ *  12 int32  CRC-32C over the length, the name and the value
+ *  16 bytes  value
+ *  </pre>
  */
 final class MetaFiles implements LogMeta {
-    private static final long MAGIC = 0x57_53_4A_4D_45_54_41_31L; // WSJMETA1
+    private static final long MAGIC = 0x57_53_4A_4D_45_54_41_31L; // ASCII "WSJMETA1"
     private static final int HEADER_LENGTH = 16;
     private static final int VALUE_LENGTH_MAX = 64 << 10;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9-]{1,64}");

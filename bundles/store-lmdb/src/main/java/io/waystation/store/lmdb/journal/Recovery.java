@@ -170,8 +170,8 @@ final class Recovery {
     }
 
     /**
-     * Fails if the log ends too early: a later frame of the journal's current incarnation records
-     * that the first missing frame had been fsynced.
+     * Checks that no fsynced frame was lost. Scans the file beyond the recovered end of the log,
+     * and fails if a frame of the current journal incarnation records a higher index as fsynced.
      */
     private void checkLaterFrames(LiveFile last, LiveFile file, long from) throws IOException {
         reader.open(file.file);

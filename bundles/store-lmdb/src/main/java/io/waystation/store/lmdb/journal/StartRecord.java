@@ -36,7 +36,7 @@ record StartRecord(
         boolean isStopped) {
 
     static final int LENGTH = 76;
-    private static final long MAGIC = 0x57_53_4A_53_54_41_52_54L; // WSJSTART
+    private static final long MAGIC = 0x57_53_4A_53_54_41_52_54L; // ASCII "WSJSTART"
     private static final int VERSION = 1;
     private static final int CRC_AT = 72;
 
@@ -81,8 +81,15 @@ record StartRecord(
     }
 
     /**
-     * Encodes this record in big-endian order: magic, format version, 1 if stopped, the other
-     * fields in declaration order, CRC-32C.
+     * Encodes this record. The layout is big-endian:
+     *
+     * <pre>
+     *  0  int64     magic number
+     *  8  int32     format version
+     *  12 int32     1 after a clean shutdown, otherwise 0
+     *  16 int64[7]  the other record components, in declaration order
+     *  72 int32     CRC-32C of bytes 0 to 71
+     *  </pre>
      */
     ByteBuffer encode() {
         ByteBuffer slot = ByteBuffer.allocateDirect(FileHeader.LENGTH);

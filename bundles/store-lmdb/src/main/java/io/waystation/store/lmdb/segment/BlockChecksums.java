@@ -19,18 +19,24 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * One pass over the blocks of a sealed segment with ordinary file I/O. It compares their checksums
- * with the segment's {@code checksums} file, or computes them if that file is absent. Not
- * thread-safe.
+ * One verification pass over the 1 MiB blocks of a sealed segment, using ordinary file I/O. It
+ * compares the block checksums with the segment's {@code checksums} file, or only computes them if
+ * that file is absent. Not thread-safe.
  *
- * <p>The file is big-endian: magic (8 bytes), length of the data file (int64), the CRC-32C of each
- * MiB (int32 each), the CRC-32C of all previous bytes (int32). Earlier releases ignore it.
+ * <p>Earlier releases ignore the {@code checksums} file. Its layout is big-endian:
+ *
+ * <pre>
+ *  int64    magic number
+ *  int64    length of the segment's data file
+ *  int32[]  CRC-32C of each block
+ *  int32    CRC-32C of all preceding bytes
+ *  </pre>
  */
 final class BlockChecksums implements StoreScrub {
     static final String FILE = "checksums";
 
     private static final Logger LOG = LoggerFactory.getLogger(BlockChecksums.class);
-    private static final long MAGIC = 0x57_53_42_4C_4F_43_4B_31L; // WSBLOCK1
+    private static final long MAGIC = 0x57_53_42_4C_4F_43_4B_31L; // ASCII "WSBLOCK1"
     private static final int BLOCK_BYTES = 1 << 20;
     private static final int HEADER_LENGTH = 2 * Long.BYTES;
 

@@ -16,7 +16,10 @@ final class RunWriter {
 
     static final int HEADER_LENGTH = CheckedValue.HEADER_LENGTH + Long.BYTES;
 
-    /** The length of an entry: position and tags hash. */
+    /**
+     * The size in bytes of a queue index entry, which holds a message's log position and the hash
+     * of its tags.
+     */
     static final int ENTRY_LENGTH = Long.BYTES + Integer.BYTES;
 
     private final WriteTxn txn;

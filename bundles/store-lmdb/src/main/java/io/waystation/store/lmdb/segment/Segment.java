@@ -123,7 +123,9 @@ public final class Segment {
         }
     }
 
-    /** Caches the file's size. It must be called once no more frames are written to the segment. */
+    /**
+     * Caches the file's size. Must be called after the last frame has been written to the segment.
+     */
     void recordSize() {
         recordedBytes = bytesOnDisk();
     }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The metadata that a segment stores about itself.
+ * The metadata of a segment, stored in the segment itself.
  *
  * @param basePosition the position of the first record
  * @param firstIndex the index of the first frame
@@ -23,7 +23,7 @@ import java.util.List;
  * @param lastTerm the term of the last frame
  * @param firstTimeMs the store time of the first record
  * @param lastTimeMs the store time of the last record
- * @param lastMark the position of the last mark in the time index, or -1
+ * @param lastMark the log position of the last time index entry, or -1 if there is none
  * @param keyRuns the sorted runs of the key index, oldest first
  * @param filterPages the number of pages of the Bloom filter; 0 until the segment is sealed
  * @param isSealed whether the segment is immutable

@@ -124,7 +124,8 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /**
-     * Visits the positions of a key hash within {@code [from, to)}, newest first.
+     * Visits the log positions in {@code [from, to)} of the messages with the given key hash,
+     * newest first.
      *
      * @param keyHash the hash as returned by {@link io.waystation.store.lmdb.index.KeyList#fold}
      * @return false if the visitor stopped the iteration

@@ -39,8 +39,8 @@ public final class Segments {
     private static final long MAP_EXTRA_BYTES = 4L << 30;
 
     /**
-     * The size up to which a segment's data file is assumed to have been left half-created by a
-     * crash. It equals two LMDB pages of the largest page size.
+     * The maximum size of a data file whose creation was interrupted by a crash. A larger file that
+     * cannot be opened is reported as damaged. The value is twice LMDB's largest page size.
      */
     private static final long UNFINISHED_BYTES_MAX = 64 << 10;
 

@@ -171,8 +171,8 @@ public final class LmdbStateTable implements StateTable {
         }
 
         byte @Nullable [] next() {
-            // Only the key's tag byte is compared. It stops the cursor at the end of the state
-            // entries, before keys of other kinds.
+            // Compare only the key's tag byte, so that the cursor stops after the last state entry
+            // and does not reach keys of other kinds.
             ByteBuffer key = StateKeys.state(view.newKey(), start);
             return key(view.next(key, StateKeys.TAG_LENGTH));
         }

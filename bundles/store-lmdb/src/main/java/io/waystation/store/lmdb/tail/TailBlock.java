@@ -24,7 +24,8 @@ public final class TailBlock implements AutoCloseable {
     private final long firstIndex;
 
     /**
-     * The offset of each frame in the block's memory, followed by the offset for the next frame.
+     * The offset of each frame in the block's memory. One extra element holds the offset at which
+     * the next frame will be written.
      */
     private int[] offsets = new int[INITIAL_CAPACITY + 1];
 

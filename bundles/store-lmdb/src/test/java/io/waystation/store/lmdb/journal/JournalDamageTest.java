@@ -66,7 +66,10 @@ final class JournalDamageTest {
         return Journal.open(DIRECTORY, files, SETTINGS, Runnable::run);
     }
 
-    /** Flips bits densely in the headers and sparsely in the rest of each file. */
+    /**
+     * Flips one bit at a time. It samples many bits in the headers and few in the rest of each
+     * file.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void flippedBitIsDetectedOrHarmless(boolean isStopped) {

@@ -263,8 +263,7 @@ final class JournalRun {
     }
 
     /**
-     * Reopens the journal without closing it first, which simulates a kill unless it was already
-     * closed.
+     * Reopens the journal without closing it. If it was still open, this simulates a process crash.
      */
     void reopen() {
         call(

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A recorded file system operation. The ordered operations of a process are all the input that a
- * power-failure simulation needs, however they were recorded. Paths are those at the time of the
- * operation.
+ * A recorded file system operation. A power failure simulation needs only the sequence of these
+ * operations, and does not depend on how they were recorded. Each path is the file's path at the
+ * time of the operation.
  */
 public sealed interface DiskOperation {
 

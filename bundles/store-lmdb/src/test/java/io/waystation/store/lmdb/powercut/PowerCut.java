@@ -136,8 +136,10 @@ public final class PowerCut {
     }
 
     /**
-     * The probabilities that an unsynced directory change ({@code kept}) and an unsynced block
-     * ({@code written}) survive.
+     * The probabilities that unsynced changes survive a power failure.
+     *
+     * @param kept the probability for a directory change
+     * @param written the probability for a file block
      */
     private record SurvivalOdds(RandomGenerator random, double kept, double written) {}
 

@@ -22,8 +22,8 @@ import java.util.Set;
 public final class StraceLog {
 
     /**
-     * The {@code strace} command line. It traces, with full arguments, all calls that change the
-     * disk or determine where a later call writes.
+     * The {@code strace} command line. It traces, with full arguments, all system calls that modify
+     * the disk, and those that manage file descriptors and file offsets.
      */
     public static final List<String> COMMAND =
             List.of(
