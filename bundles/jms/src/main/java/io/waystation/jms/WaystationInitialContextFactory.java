@@ -24,15 +24,17 @@ import javax.naming.NamingException;
 import javax.naming.spi.InitialContextFactory;
 
 /**
- * A JNDI provider that needs no server: it binds what its environment, usually {@code
- * jndi.properties}, declares. Stateless.
+ * An in-memory JNDI provider. It binds the objects that are declared in the JNDI environment,
+ * usually in {@code jndi.properties}. Stateless.
  *
  * <ul>
- *   <li>{@code java.naming.provider.url}: the URL of the factories named by {@code
- *       connectionFactoryNames}, by default {@code ConnectionFactory} and its queue, topic and XA
- *       variants
- *   <li>{@code connectionFactory.NAME=url}, {@code queue.NAME=queue}, {@code topic.NAME=topic}
- *   <li>{@code dynamicQueues/queue} and {@code dynamicTopics/topic} need no declaration
+ *   <li>{@code connectionFactoryNames} lists the JNDI names of connection factories. The default is
+ *       {@code ConnectionFactory} and its queue, topic and XA variants.
+ *   <li>{@code java.naming.provider.url} sets the URL of those factories.
+ *   <li>{@code connectionFactory.NAME=url}, {@code queue.NAME=queue} and {@code topic.NAME=topic}
+ *       each bind one object to {@code NAME}.
+ *   <li>The names {@code dynamicQueues/queue} and {@code dynamicTopics/topic} can be looked up
+ *       without a declaration.
  * </ul>
  */
 public final class WaystationInitialContextFactory implements InitialContextFactory {
@@ -95,8 +97,8 @@ public final class WaystationInitialContextFactory implements InitialContextFact
     }
 
     /**
-     * Re-decodes UTF-8 text that JNDI has read as ISO 8859-1, since most editors save UTF-8. Other
-     * text is returned unchanged.
+     * Repairs UTF-8 text that JNDI has decoded as ISO 8859-1. This is needed because most editors
+     * save {@code jndi.properties} as UTF-8. Other text is returned unchanged.
      */
     private static String asUtf8(String text) {
         String decoded =

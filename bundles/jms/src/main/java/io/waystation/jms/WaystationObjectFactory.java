@@ -17,9 +17,10 @@ import javax.naming.Reference;
 import javax.naming.spi.ObjectFactory;
 
 /**
- * Creates administered objects from JNDI references, such as a Tomcat {@code <Resource>}. A
- * connection factory has the addresses {@code url}, {@code user}, {@code password} and {@code
- * clientID}; a queue or topic has {@code physicalName}. Stateless.
+ * Creates administered objects from JNDI references, such as a Tomcat {@code <Resource>}. The
+ * reference to a connection factory has the {@code RefAddr} entries {@code url}, {@code user},
+ * {@code password} and {@code clientID}. The reference to a queue or topic has {@code
+ * physicalName}. Stateless.
  */
 public final class WaystationObjectFactory implements ObjectFactory {
 
@@ -34,8 +35,8 @@ public final class WaystationObjectFactory implements ObjectFactory {
             return null;
         }
         Reference reference = (Reference) object;
-        // The reference may name a Waystation class or the JMS interface that the class implements.
-        // Both names end with the same word, so compare only the end of the class name.
+        // Match by suffix, because the reference may name either the JMS interface (such as Queue)
+        // or its implementation (such as WaystationQueue).
         String type = reference.getClassName();
         if (type.endsWith("ConnectionFactory")) {
             WaystationConnectionFactory factory =

@@ -25,13 +25,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Detects failed brokers of other nodes and removes them from the routes. Missing heartbeats are
- * not proof of failure, because this name server may be the partitioned one, so the broker is
- * probed on its own port. It is removed at once if the connection is refused, and kept if it
- * responds. After two consecutive probes without a response, it is removed only if a majority of
- * the name servers is reachable. Its next heartbeat adds it again.
+ * Detects failed brokers on other nodes and removes them from the routes. Missed heartbeats do not
+ * prove a failure, because this name server may itself be partitioned. The detector therefore
+ * probes the broker's own port:
  *
- * <p>Thread-safe; does not block.
+ * <ul>
+ *   <li>If the broker responds, it is kept.
+ *   <li>If the connection is refused, the broker is removed immediately.
+ *   <li>If two consecutive probes get no response, the broker is removed, but only if a majority of
+ *       the name servers is reachable.
+ * </ul>
+ *
+ * <p>A removed broker is added again on its next heartbeat. Thread-safe; does not block.
  */
 final class BrokerFailureDetector {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerFailureDetector.class);

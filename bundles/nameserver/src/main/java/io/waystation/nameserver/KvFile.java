@@ -32,14 +32,14 @@ record KvFile(Path path) {
     record Key(String namespace, String key) {}
 
     /**
-     * The result of reading the file: the intact entries, and whether damage may have destroyed
-     * others.
+     * The result of reading the file: the valid entries, and whether the file was corrupt, in which
+     * case other entries may have been lost.
      */
     record Content(Map<Key, String> entries, boolean isDamaged) {}
 
     /**
-     * Reads the entries. A damaged file is kept as {@link #damagedCopy} and rewritten with its
-     * intact lines, so that it does not stop the name server.
+     * Reads the entries. A corrupt file does not prevent the name server from starting: it is
+     * backed up to {@link #damagedCopy} and then rewritten with only its valid lines.
      *
      * @throws WaystationException if the file is inaccessible or was written by a newer release
      */

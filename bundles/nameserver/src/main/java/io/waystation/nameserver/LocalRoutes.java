@@ -152,9 +152,9 @@ final class LocalRoutes {
     }
 
     /**
-     * Returns whether the given leadership term is the broker group's current term, after adopting
-     * it if it is higher. Adopting a term clears the group's topics. The new master publishes all
-     * of them again, and topics that another master deleted must not reappear.
+     * Advances the broker group's term if the given term is higher, and returns false if the given
+     * term is stale. Advancing the term clears the group's topics, so that topics deleted by
+     * another master do not reappear. The new master publishes all topics again.
      */
     private boolean acceptTerm(LocalGroup group, Term term) {
         if (term.compareTo(group.topicsTerm) > 0) {

@@ -108,9 +108,9 @@ final class NameServerRequests {
     }
 
     private byte[] routeBody(RemotingCommand request, String topic, String zone) {
-        // Only Waystation's own client sets the WATCH header field. Other clients may also look up
-        // a broker group name as if it were a topic. Do not allow that for Waystation's client,
-        // because it would conclude that such a topic exists.
+        // RocketMQ clients may look up a broker group name as if it were a topic. Disable that
+        // lookup for Waystation's own client, which would conclude that such a topic exists. That
+        // client is the only one that sets the WATCH header field.
         byte[] body =
                 request.has(RouteRequestHeader.WATCH)
                         ? routes.route(topic, zone)

@@ -115,9 +115,9 @@ final class RouteResponses {
     }
 
     /**
-     * Fails if the template topic for automatic creation has no writable queue. A RocketMQ producer
-     * requests that route once for each new topic. If the route has no writable queue, the producer
-     * caches it and can never create the topic. After an error, it requests the route again.
+     * Throws if the template topic for auto-creation has no writable queue. A RocketMQ producer
+     * requests the template's route once for each new topic. It would cache a route without
+     * writable queues and never create the topic, whereas an error makes it retry.
      */
     private void checkTemplateIsWritable() {
         NavigableMap<GroupName, GroupRoute> groups = table.groups();

@@ -73,10 +73,7 @@ final class RouteWatchers {
         }
     }
 
-    /**
-     * Notifies the clients that watch any topic that matches the predicate that its route has
-     * changed.
-     */
+    /** Sends a route change notification for each watched topic that matches the predicate. */
     void changed(Predicate<String> topics) {
         channels.keySet().stream().filter(topics).forEach(this::changed);
     }

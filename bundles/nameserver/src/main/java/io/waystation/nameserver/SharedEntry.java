@@ -21,19 +21,36 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A route entry that name servers exchange. It has its own binary format, so that no Java
- * deserialization is applied to a peer's input. Entries are merged by (term, sequence), regardless
- * of how they arrive.
+ * A route entry that name servers exchange. Entries are merged by (term, sequence), regardless of
+ * how they arrive. A custom binary format avoids Java deserialization of a peer's input. It
+ * consists of a header followed by either a replica or a topic list:
  *
  * <pre>
- * int8 version (1), int8 kind (1 replica, 2 topics), int64 term, int64 sequence, text owner
- * replica  int8 present, text cluster, group, node, zone, int64 broker id, text address
- * topics   text group, int16 bucket, int32 n, n times: text topic, int32 read queues,
- *          write queues, permissions, system flag
- * text     int16 length, modified UTF-8
+ * Header   int8    format version (1)
+ *          int8    kind (1 = replica, 2 = topics)
+ *          int64   term
+ *          int64   sequence
+ *          string  owner
+ * Replica  int8    1 if present, 0 after a shutdown
+ *          string  cluster
+ *          string  broker group
+ *          string  node
+ *          string  zone
+ *          int64   broker id
+ *          string  address
+ * Topics   string  broker group
+ *          int16   bucket
+ *          int32   number of Topic records that follow
+ * Topic    string  name
+ *          int32   number of read queues
+ *          int32   number of write queues
+ *          int32   permissions
+ *          int32   system flag
  * </pre>
  *
- * @param sequence the owner's sequence number, which increases with each change, also across
+ * <p>A string is an int16 length followed by modified UTF-8.
+ *
+ * @param sequence the owner's sequence number, which increases with each change, even across
  *     restarts
  * @param owner the node that publishes the entry
  */

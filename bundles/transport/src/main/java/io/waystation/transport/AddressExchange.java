@@ -13,11 +13,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Propagates the current network addresses of the nodes. Each node sends its peers its own address
- * from the {@code cluster.nodes} setting, plus the addresses that its connected peers have reported
- * for themselves. A message has one {@code id@host:port} per line. Addresses loaded from disk are
- * never sent, so an outdated address cannot replace a current one. Earlier releases do not open
- * this channel. The listener methods run on the I/O thread.
+ * Propagates the current network addresses of the nodes. Each node sends its own address from the
+ * {@code cluster.nodes} setting, and the addresses that its connected peers advertise. Addresses
+ * loaded from disk are never sent, so a stale address cannot replace a current one.
+ *
+ * <p>A message has one {@code id@host:port} per line. Earlier releases do not support this channel.
+ * The listener methods run on the I/O thread.
  */
 final class AddressExchange implements ChannelListener {
     private static final String CHANNEL = "addresses";

@@ -83,11 +83,12 @@ final class Admission {
     }
 
     /**
-     * Handles a peer's report that another process is connected to it under this node's id. This
-     * process stops, unless it is the older of the two and some other peer has admitted it. That
-     * exception is needed because a peer that has just restarted may have connected to the
-     * duplicate first. The peer that admitted this process then rejects the duplicate, which stops
-     * it.
+     * Handles a peer's report that it is already connected to another process with this node's id.
+     * This process shuts down, unless it is the older of the two and another peer has admitted it.
+     *
+     * <p>The older process is exempt because a peer that has just restarted may have connected to
+     * the duplicate first. The duplicate shuts down when the peer that admitted this process
+     * rejects it.
      */
     void refusedBy(NodeId peer, PeerProcess other, boolean isAdmittedElsewhere) {
         if (!isAdmittedElsewhere || other.startedNs() - startedNs <= 0) {

@@ -61,8 +61,15 @@ final class Credentials {
     }
 
     /**
-     * Returns a hello message: magic (4 bytes), highest supported feature level (2), challenge
-     * (32), length of the node id (1), node id.
+     * Creates a hello message, which has the following format:
+     *
+     * <pre>
+     * int32  magic number
+     * int16  highest supported feature level
+     * bytes  random challenge (32 bytes)
+     * int8   length of the node id
+     * bytes  node id (ASCII)
+     * </pre>
      */
     byte[] hello() {
         return hello(false);

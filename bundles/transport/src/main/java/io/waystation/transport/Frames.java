@@ -8,8 +8,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The frame format of a connection after the handshake, big-endian: length of the rest of the frame
- * (4 bytes), CRC-32C of all other fields (4), id of the receiver's channel endpoint (4), message.
+ * Encodes and verifies the frames that a connection carries after the handshake. Integers are
+ * big-endian.
+ *
+ * <pre>
+ * int32  frame length, excluding this field
+ * int32  CRC-32C of all other fields
+ * int32  id of the receiver's channel endpoint
+ * bytes  message
+ * </pre>
  */
 final class Frames {
     /**

@@ -8,10 +8,17 @@ import java.nio.charset.StandardCharsets;
 /**
  * The handshake message in which an authenticated node describes its process and cluster. It is
  * sent only if both nodes' releases support feature level 3, regardless of the cluster's active
- * level.
+ * level. Integers are big-endian, and readers ignore trailing bytes.
  *
- * <p>Format, big-endian: length of the rest (2 bytes), incarnation (8), uptime (8), port (2), probe
- * flag (1), length of the cluster id (1), cluster id. Readers ignore further bytes.
+ * <pre>
+ * int16  message length, excluding this field
+ * int64  incarnation
+ * int64  uptime in milliseconds
+ * int16  port
+ * int8   1 for a probe, otherwise 0
+ * int8   length of the cluster id
+ * bytes  cluster id (ASCII)
+ * </pre>
  *
  * @param incarnation a random number that identifies the sender's process, and changes on each
  *     restart

@@ -208,8 +208,8 @@ final class Handshake extends ByteToMessageDecoder {
         } else if (!peerLevel.isAtLeast(FeatureLevel.V2)) {
             refuse(context, "runs a release without TLS: upgrade that node, or disable TLS here");
         } else {
-            // Choose an end that requires TLS as the TLS server, because only such an end is
-            // certain to have a certificate.
+            // The TLS server must be a node that requires TLS, because only such a node is
+            // guaranteed to have a certificate. If both require it, the acceptor is the server.
             startTls(context, in, requiresTls && (localSide == Side.ACCEPTOR || !peerRequiresTls));
         }
     }

@@ -36,7 +36,10 @@ import java.util.function.Consumer;
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Link extends ChannelInboundHandlerAdapter {
-    /** The heartbeat interval, which is the longest time for which the connection is idle. */
+    /**
+     * The interval at which heartbeats are sent, so that a healthy connection is never idle for
+     * longer.
+     */
     static final int HEARTBEAT_INTERVAL_MS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
@@ -191,8 +194,8 @@ final class Link extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Announces a local endpoint to the peer as closed, and reports a disconnection to its
-     * listener.
+     * Handles the suspension of a local endpoint. The peer is notified that the endpoint has
+     * closed, and the endpoint's listener is notified of a disconnect.
      */
     void suspended(ChannelEndpoint end) {
         announce(CLOSED, end);

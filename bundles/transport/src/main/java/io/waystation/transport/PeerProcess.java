@@ -26,8 +26,14 @@ record PeerProcess(long incarnation, long startedNs, String address) {
     }
 
     /**
-     * Encodes the process as: length of the rest (2 bytes), incarnation (8), uptime in milliseconds
-     * (8), address.
+     * Encodes this record in the following format:
+     *
+     * <pre>
+     * int16  record length, excluding this field
+     * int64  incarnation
+     * int64  uptime in milliseconds
+     * bytes  address (UTF-8)
+     * </pre>
      */
     byte[] encode() {
         byte[] text = address.getBytes(StandardCharsets.UTF_8);

@@ -107,11 +107,12 @@ public final class TransportComponent
     private final Consumer<String> problem;
 
     /**
-     * Starts the transport. Blocks briefly while the peers check that no other process runs under
+     * Starts the transport. Blocks briefly while the peers check that no other process is using
      * this node's id.
      *
-     * @param problem sets the problem text that {@code waystation status} shows; empty for none
-     * @param duplicate stops this node because another process runs under its id
+     * @param problem a callback that sets the error text shown by {@code waystation status}; an
+     *     empty string clears it
+     * @param duplicate a callback that shuts this node down if another process is using its id
      * @throws WaystationException if the settings are invalid or this process is a duplicate
      */
     @Activate

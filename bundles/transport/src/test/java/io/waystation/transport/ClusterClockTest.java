@@ -61,8 +61,8 @@ final class ClusterClockTest {
 
     /**
      * Checks that a node corrects its skewed clock before a leader election could complete. The
-     * correction takes one round trip. An election needs at least one too, on a channel that opens
-     * after the clock channel.
+     * correction takes one round trip. An election takes at least one round trip, and its channel
+     * opens after the clock channel.
      */
     @Test
     void fastClockIsCorrectedAfterFirstRoundTrip() {

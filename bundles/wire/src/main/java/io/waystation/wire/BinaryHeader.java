@@ -5,8 +5,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The binary header: {@code int16 code, int8 language, int16 version, int32 opaque, int32 flag,
- * int32 remark length, remark, int32 fields length, (int16, name, int32, value)*}.
+ * Encodes and decodes the binary header format:
+ *
+ * <pre>
+ * int16  request or response code
+ * int8   language
+ * int16  version
+ * int32  correlation id (opaque)
+ * int32  flags
+ * int32  length of the remark
+ * bytes  remark (UTF-8)
+ * int32  total length of the extension fields
+ * </pre>
+ *
+ * <p>The extension fields follow. Each consists of an int16 name length, the name, an int32 value
+ * length and the value.
  */
 final class BinaryHeader {
 

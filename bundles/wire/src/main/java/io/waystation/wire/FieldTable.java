@@ -23,7 +23,10 @@ final class FieldTable {
     private byte[] bytes;
     private int end;
 
-    /** Four numbers per field: start and length of the name, start and length of the value. */
+    /**
+     * The location of each field in the byte array, as four consecutive ints: name offset, name
+     * length, value offset and value length.
+     */
     private int[] spans = NO_SPANS;
 
     private int count;

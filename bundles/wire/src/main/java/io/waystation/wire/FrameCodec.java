@@ -3,14 +3,21 @@ package io.waystation.wire;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Encodes and decodes frames of the form {@code int32 length, int32 (serialisation << 24 | header
- * length), header, body}. The length excludes its own four bytes. Thread-safe.
+ * Encodes and decodes remoting frames, which have the following format. Thread-safe.
+ *
+ * <pre>
+ * int32  frame length, excluding this field
+ * int8   serialisation type of the header
+ * int24  header length
+ * bytes  header
+ * bytes  body
+ * </pre>
  */
 public final class FrameCodec {
 
     /**
-     * The combined size of the length field and the word that holds the serialisation type and
-     * header length.
+     * The size of the frame prefix, which consists of the frame length, the serialisation type and
+     * the header length.
      */
     public static final int PREFIX_BYTES = 8;
 

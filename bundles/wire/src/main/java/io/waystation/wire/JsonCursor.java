@@ -1,9 +1,10 @@
 package io.waystation.wire;
 
 /**
- * A cursor over the JSON text of a header. String escapes are replaced in place by their UTF-8
- * form, which is never longer, so {@link #start} and {@link #length} delimit the value. Numbers and
- * literals are returned as text. A nested object or array is skipped and has no value.
+ * A cursor over the JSON text of a header. After a value has been read, {@link #start} and {@link
+ * #length} give its byte range. Strings are unescaped in place, which is safe because the UTF-8
+ * result is never longer than the escape sequence. Numbers and literals are returned as text. A
+ * nested object or array is skipped and treated as absent.
  */
 final class JsonCursor {
 

@@ -2,7 +2,11 @@ package io.waystation.wire;
 
 import java.nio.charset.StandardCharsets;
 
-/** The JSON header: {@code code, extFields, flag, language, opaque, remark, version}. */
+/**
+ * Encodes and decodes the JSON header format. The header is an object with the fields {@code code},
+ * {@code extFields}, {@code flag}, {@code language}, {@code opaque}, {@code remark} and {@code
+ * version}.
+ */
 final class JsonHeader {
 
     private static final byte[] CODE = ascii("{\"code\":");

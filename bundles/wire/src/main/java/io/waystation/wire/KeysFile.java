@@ -23,8 +23,8 @@ final class KeysFile {
         String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
         String access = value(file, text, "accessKey");
         String secret = value(file, text, "secretKey");
-        // Decide from the access key whether the file puts its values in quotes. The secret key
-        // cannot show this, because it may contain quote characters itself.
+        // Remove quotes only if the access key is quoted. The secret key is not a reliable
+        // indicator, because it may itself contain quote characters.
         return QUOTED.matcher(access).matches()
                 ? new Credentials(unquote(access), unquote(secret))
                 : new Credentials(access, secret);

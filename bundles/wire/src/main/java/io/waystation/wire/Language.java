@@ -1,6 +1,9 @@
 package io.waystation.wire;
 
-/** Client languages: a byte in a binary header, a name in a JSON header. */
+/**
+ * The codes for a client's programming language. A binary header carries the language as a byte,
+ * and a JSON header carries its name.
+ */
 public final class Language {
 
     public static final int JAVA = 0;

@@ -174,7 +174,8 @@ public final class RequestCode {
     public static final int AUTH_LIST_ACL = 3010;
     public static final int SWITCH_TIMER_ENGINE = 5001;
 
-    // POP and lite topics. A binary header truncates these codes to 16 bits; see BinaryHeader.
+    // Requests for POP consumption and lite topics. A binary header truncates these codes to 16
+    // bits, and BinaryHeader restores them when decoding.
     public static final int POP_MESSAGE = 200050;
     public static final int ACK_MESSAGE = 200051;
     public static final int PEEK_MESSAGE = 200052;

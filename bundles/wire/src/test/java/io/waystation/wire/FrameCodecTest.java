@@ -62,7 +62,8 @@ class FrameCodecTest {
 
     @Test
     void readsABinaryHeaderByteForByte() {
-        // code 34, language JAVA, version 513, opaque 9, flag one-way, remark "r", field a=bc
+        // A one-way request with code 34, language JAVA, version 513, opaque 9, the remark "r" and
+        // one field, a=bc.
         String header = "0022" + "00" + "0201" + "00000009" + "00000002" + "00000001" + "72";
         String fields = "00000009" + "0001" + "61" + "00000002" + "6263";
         RemotingCommand heartbeat =
@@ -202,7 +203,8 @@ class FrameCodecTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // A truncated header, then invalid lengths of the remark, fields, name and value.
+                // The first header is truncated. The others have an invalid length for the remark,
+                // the field list, a field name or a field value.
                 "0022",
                 "00220002010000000900000000ffffffff",
                 "002200020100000009000000000000000100000000",

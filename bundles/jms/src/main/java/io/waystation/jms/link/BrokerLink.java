@@ -58,9 +58,9 @@ public final class BrokerLink {
         void onConnected(boolean hasExpired);
 
         /**
-         * Called when the link has closed or failed permanently. Also called after a reconnect if
-         * the broker had expired the connection and discarded the messages of its temporary
-         * destinations and non-durable subscriptions.
+         * Called when the link has closed or failed permanently. It is also called after a
+         * reconnect that finds the connection expired, if the connection has temporary destinations
+         * or non-durable subscriptions. The broker has then discarded their messages.
          */
         void onProblem(JMSException problem);
     }
@@ -338,8 +338,8 @@ public final class BrokerLink {
     }
 
     /**
-     * Sends queued requests for the given duration, as far as the limit on in-flight requests
-     * allows. Returns false as soon as the socket is lost.
+     * Sends queued requests for the given duration, subject to the limit on in-flight requests.
+     * Returns false as soon as the socket is disconnected.
      */
     boolean transmitFor(long durationMs) throws InterruptedException {
         try (Mutex.Hold hold = mutex.hold()) {
@@ -354,8 +354,8 @@ public final class BrokerLink {
     }
 
     /**
-     * Returns how long the broker has been silent while a response is outstanding, or 0 if none is
-     * outstanding.
+     * Returns how long the client has been waiting for a response without receiving any response or
+     * delivery. Returns 0 if no request is in flight.
      */
     long unresponsiveMs() {
         try (Mutex.Hold hold = mutex.hold()) {

@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import javax.jms.JMSException;
 
 /**
- * The thread that keeps a link connected: it sends heartbeats, detects a lost or frozen master and
- * resumes the connection on its successor. Public methods are thread-safe.
+ * Keeps a {@link BrokerLink} connected, using a background thread. It sends heartbeats, detects a
+ * failed or unresponsive master, and resumes the connection on the new master. Public methods are
+ * thread-safe.
  */
 public final class LinkSupervisor {
 

@@ -10,8 +10,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 
 /**
- * Stops a small serialized object from declaring arrays that fill the heap. Uses reflection because
- * the filter API is in {@code sun.misc} on Java 8 and in {@code java.io} since Java 9.
+ * A deserialization filter that limits array lengths, so that a small serialized object cannot
+ * exhaust the heap. It uses reflection because the filter API is in {@code sun.misc} on Java 8 and
+ * in {@code java.io} since Java 9.
  */
 final class ArrayLengthFilter implements InvocationHandler {
 

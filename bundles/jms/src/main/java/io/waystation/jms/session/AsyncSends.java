@@ -11,8 +11,8 @@ import javax.jms.JMSException;
 import javax.jms.Message;
 
 /**
- * The incomplete asynchronous sends of a session, whose listeners are called in order (JMS 2.0,
- * section 7.3). Thread-safe.
+ * Tracks a session's pending asynchronous sends, and calls their completion listeners in send order
+ * (JMS 2.0, section 7.3). Thread-safe.
  */
 final class AsyncSends {
 

@@ -26,8 +26,9 @@ import javax.jms.Message;
 import javax.jms.MessageListener;
 
 /**
- * Decides when a session's messages reach the application, calls its listeners one at a time, and
- * lets {@code stop} and {@code close} wait for deliveries in progress. Thread-safe.
+ * Controls the delivery of a session's messages to the application. It calls the message listeners
+ * one at a time, and lets {@code stop} and {@code close} wait for deliveries in progress.
+ * Thread-safe.
  */
 final class Dispatcher {
 
@@ -136,7 +137,7 @@ final class Dispatcher {
         return active;
     }
 
-    /** Waits for the deliveries that other threads have in progress now. */
+    /** Waits until the deliveries that are currently in progress on other threads have finished. */
     void awaitIdle() {
         awaitDeliveries(active -> true);
     }
@@ -213,7 +214,10 @@ final class Dispatcher {
         }
     }
 
-    /** Passes the assigned deliveries to the session's own listener, on the calling thread. */
+    /**
+     * Delivers the messages that a connection consumer has assigned to this session. The session's
+     * listener is called on the current thread.
+     */
     void runAssigned(MessageListener listener) {
         for (ActiveDelivery active = nextAssigned(listener);
                 active != null;

@@ -69,8 +69,8 @@ final class MessageSender {
         } else {
             byte[] encoded = encode(envelope, body.length);
             pendingBytes = encoded.length;
-            // Do not buffer a message for a temporary destination until the commit. If the
-            // destination's owner has disconnected, only this send then fails, not the whole
+            // Send to a temporary destination immediately instead of buffering until the commit. If
+            // the destination's owner has disconnected, only this send fails, not the whole
             // transaction.
             confirmation = work.send(encoded, !address.isTemporary());
         }

@@ -44,8 +44,8 @@ final class PrefetchBuffer {
     private final ExceptionListener onRefusal;
     private final Deque<JmsFields> deliveries = new ArrayDeque<>();
 
-    // The number and size of the buffered messages, plus the flow-control credit that the broker
-    // has not used yet.
+    // The used part of the prefetch window, in messages and in bytes. It consists of the buffered
+    // messages and the credit that the broker has not used yet.
     private int outstanding;
     private long outstandingBytes;
 

@@ -20,7 +20,8 @@ import javax.jms.Session;
 import javax.jms.TransactionRolledBackException;
 
 /**
- * Applies a session's acknowledge mode or transaction to what it sends and receives. Thread-safe.
+ * Implements a session's acknowledgement mode and transactions, for both sent and received
+ * messages. Thread-safe.
  */
 final class SessionWork {
 

@@ -108,8 +108,8 @@ final class WaystationConnectionConsumer implements ConnectionConsumer {
                 target.assign(consumer.buffer.take());
             }
         }
-        // Start the session even without messages, because it returns to its pool only after it has
-        // run.
+        // Start the server session even if it was assigned no messages, because it returns to its
+        // pool only after it has run.
         serverSession.start();
     }
 

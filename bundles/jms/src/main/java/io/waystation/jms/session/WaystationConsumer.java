@@ -30,7 +30,7 @@ public final class WaystationConsumer implements QueueReceiver, TopicSubscriber 
     public static final long NO_WAIT = -1;
 
     /**
-     * How long a {@code receive} call still waits after its own timeout, for the broker to confirm
+     * The additional time that a timed-out {@code receive} call waits for the broker to confirm
      * that no message is available.
      */
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);

@@ -21,13 +21,19 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The wall clock of a cluster. It is the machine's clock unless that differs from the clock that
- * {@link ClockVote} chooses. Thread-safe; reading it takes no lock.
+ * The wall clock of a cluster. It returns this machine's time, unless that is skewed from the clock
+ * that {@link ClockVote} chooses. Thread-safe; reads are lock-free.
  *
- * <p>Each node measures its peers' clocks when they connect and once a second, on a channel that
- * earlier releases do not open. A request is the byte 1 and the sender's monotonic time. The
- * response is the byte 2, that time, and the responder's uncorrected wall time. Times are
- * milliseconds in 8 bytes, big-endian.
+ * <p>Each node measures a peer's clock when the peer connects and then once a second. Earlier
+ * releases do not support the channel used for this. Times are big-endian and in milliseconds:
+ *
+ * <pre>
+ * Request   int8   message type (1)
+ *           int64  requester's monotonic time
+ * Response  int8   message type (2)
+ *           int64  monotonic time from the request
+ *           int64  responder's uncorrected wall time
+ * </pre>
  */
 public final class ClusterClock implements NodeClock, AutoCloseable {
     /** The maximum skew at which two nodes' clocks are still considered to agree. */
@@ -100,8 +106,8 @@ public final class ClusterClock implements NodeClock, AutoCloseable {
         if (current == null) {
             return machineMs;
         }
-        // Derive the time from the monotonic clock. A large jump of the machine's wall clock then
-        // has no effect until the next comparison with the peers' clocks accepts it.
+        // Derive the time from the monotonic clock. A large jump of the machine's wall clock is
+        // then ignored until the next comparison with the peers' clocks confirms it.
         long chosenMs = monotonicMs() + current.offsetMs();
         return current.isOwn() && Math.abs(machineMs - chosenMs) <= SKEW_MS_MAX
                 ? machineMs

@@ -104,9 +104,9 @@ record ClusterSnapshot(
         long old = supported.values().stream().filter(FeatureLevel.V1::equals).count();
         long atLevelOne = old + states().filter(state -> state.stage() != Stage.JOINING).count();
         if (atLevelOne > 0) {
-            // Adopt feature level 1 only if most peers are at that level or all peers have reported
-            // their level. A single outdated node must not keep this node below the level of the
-            // others.
+            // Adopt feature level 1 only if a majority of the peers is at that level, or if all
+            // peers have reported their level. Otherwise a single outdated peer could make this
+            // node join at a lower level than the rest of the cluster.
             int peers = own.nodes().size() - 1;
             boolean isCertain = 2 * atLevelOne > peers || old + announced.size() > peers;
             return isCertain ? own.state().with(Stage.MEMBER, FeatureLevel.V1) : own.state();
@@ -133,8 +133,8 @@ record ClusterSnapshot(
     }
 
     /**
-     * Selects the announced state that determines the cluster id: the oldest one that has a cluster
-     * id or, if none has one, the one with the oldest proposed id.
+     * Returns the announced state that determines the cluster id. This is the state with the oldest
+     * established id or, if no node has an established id, the one with the oldest proposed id.
      */
     private FeatureState identity() {
         return states().filter(state -> state.clusterId().isPresent())

@@ -17,8 +17,9 @@ import java.util.Optional;
 final class FeatureFile {
 
     /**
-     * The names in the data directory that show that a node has already run on it. Waystation's
-     * first release wrote no state file, but always created at least one of these.
+     * The files and directories whose presence shows that a node has already used the data
+     * directory. Waystation's first release wrote no state file, but always created at least one of
+     * these.
      */
     private static final List<String> EXISTING_DATA =
             List.of("groups", "controller", "management", "cluster-nodes");

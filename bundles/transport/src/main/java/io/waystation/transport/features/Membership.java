@@ -146,9 +146,8 @@ final class Membership {
     }
 
     /**
-     * Writes the marker file that shows that this node lost its data and is rejoining its cluster.
-     * A failure aborts the startup, because a rejoining node must never have a state file without
-     * the marker.
+     * Writes the marker file that indicates a rejoin after data loss. A write failure aborts the
+     * startup, because a rejoining node must never have a state file without the marker.
      */
     private void writeMarker() {
         try {

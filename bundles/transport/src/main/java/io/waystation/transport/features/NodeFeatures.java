@@ -101,9 +101,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         StandaloneLogs logs = new StandaloneLogs(data);
         boolean joinsWithNewerLevel =
                 first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
-        // Record which message logs may have a newer format than the cluster supports. They were
-        // written while this node was standalone or, if there is no state file, restored from a
-        // backup.
+        // Record the message logs whose format may be newer than the cluster supports. Such logs
+        // were either written in standalone mode or restored from a backup. There is no state file
+        // after a restore.
         if (joinsWithNewerLevel && (loaded.stage() == Stage.STANDALONE || stored.isEmpty())) {
             logs.record();
         }
@@ -119,8 +119,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     /**
-     * Returns the feature level that peers must support in order to read everything that this node
-     * may replicate to them.
+     * Returns the minimum feature level that a peer needs to read the data that this node may
+     * replicate.
      */
     private FeatureLevel requiredLevel() {
         return newerLogs.isEmpty() ? level() : state.level();

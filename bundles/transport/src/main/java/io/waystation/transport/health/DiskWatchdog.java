@@ -71,10 +71,7 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
 
     private final int timeoutTicks;
 
-    /**
-     * The limit, in ticks, on how long a disk operation may take if the disk is to count as
-     * healthy.
-     */
+    /** The maximum latency of a healthy disk, in ticks. */
     private final int promptTicks;
 
     private final NodeTransport transport;

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The certificate and key, and the trusted CAs, that the operator configured for this node. Both
- * are optional.
+ * The TLS identity (certificate and private key) and the trusted CAs that the operator configured
+ * for this node. Both are optional.
  */
 record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trust) {
     private static final String SETTING = NodeReport.CONFIGURED;
@@ -61,8 +61,9 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
     }
 
     /**
-     * Returns the reason for rejecting a certificate chain, if any. When both an identity and
-     * authorities are configured, every node's certificate must be issued by those authorities.
+     * Returns the reason for rejecting a peer's certificate chain, if any. If this node has both a
+     * configured certificate and trusted CAs, every peer's certificate must be issued by one of
+     * those CAs.
      */
     Optional<String> rejection(List<X509Certificate> chain) {
         if (identity == null || trust.isEmpty()) {

@@ -27,11 +27,12 @@ record SharedState(TlsPolicy mode, long modeRevision, Authority authority) {
     /**
      * The cluster's certificate authority (CA).
      *
-     * @param lineage the id of a series of CAs; a CA that replaces another by rotation keeps this
-     *     id
-     * @param clusteredMs when a CA of this series was first used in a cluster; 0 until then
-     * @param isShared whether a second node has had a CA of this series
-     * @param revision a version number that orders the changes within the series
+     * @param lineage an id that stays the same when the CA is rotated, and so identifies a CA
+     *     together with its successors
+     * @param clusteredMs the time at which a CA of this lineage was first used in a cluster, or 0
+     *     if none has been
+     * @param isShared whether a CA of this lineage has been shared with another node
+     * @param revision a version number that orders the changes within the lineage
      */
     record Authority(
             String lineage,

@@ -12,8 +12,8 @@ public final class ConsumeOffset {
      * Creates a progress entry.
      *
      * @param brokerOffset the offset of the next message to be written
-     * @param consumerOffset the committed offset, of the next message to be consumed
-     * @param pullOffset the offset of the next message to be pulled, as far as known
+     * @param consumerOffset the committed offset, which is that of the next message to be consumed
+     * @param pullOffset the last known offset of the next message to be pulled
      * @param lastMs the store time of the last consumed message, in epoch ms; 0 if unknown
      */
     public ConsumeOffset(long brokerOffset, long consumerOffset, long pullOffset, long lastMs) {

@@ -22,7 +22,7 @@ final class JsonWriter {
         return writer.out.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Writes an object as a value or key. */
+    /** Writes a JSON object without a preceding field name, for use as a value or as a map key. */
     void inObject(Consumer<JsonWriter> fields) {
         out.append('{');
         first = true;

@@ -4,7 +4,7 @@ import io.waystation.wire.RemotingCommand;
 
 import org.jspecify.annotations.Nullable;
 
-/** Header of PUT, GET and DELETE_KV_CONFIG and of GET_KVLIST_BY_NAMESPACE. */
+/** Header of PUT_KV_CONFIG, GET_KV_CONFIG, DELETE_KV_CONFIG and GET_KVLIST_BY_NAMESPACE. */
 public final class KvRequestHeader {
 
     private final String namespace;

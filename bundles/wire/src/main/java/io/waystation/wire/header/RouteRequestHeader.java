@@ -4,7 +4,7 @@ import io.waystation.wire.RemotingCommand;
 
 import org.jspecify.annotations.Nullable;
 
-/** Header of GET_ROUTEINFO_BY_TOPIC, with the zone a client may declare. */
+/** Header of GET_ROUTEINFO_BY_TOPIC. It optionally includes the client's zone. */
 public final class RouteRequestHeader {
 
     /** The field in which a client declares its zone. It can appear on any request. */

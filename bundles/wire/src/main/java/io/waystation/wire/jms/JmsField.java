@@ -26,7 +26,7 @@ public final class JmsField<T> {
     /** The {@code JMSTimestamp} header. */
     public static final JmsField<Long> TIMESTAMP = define(3, "TIMESTAMP", FieldType.LONG);
 
-    /** {@code JMSPriority}, 0 to 9; 4 if absent. */
+    /** The {@code JMSPriority} header, from 0 to 9. The default is 4. */
     public static final JmsField<Integer> PRIORITY = define(4, "PRIORITY", FieldType.INT);
 
     /**
@@ -36,7 +36,7 @@ public final class JmsField<T> {
     public static final JmsField<Boolean> NON_PERSISTENT =
             define(5, "NON_PERSISTENT", FieldType.FLAG);
 
-    /** {@code JMSExpiration}; absent or 0 for never. */
+    /** The {@code JMSExpiration} header. If it is absent or 0, the message never expires. */
     public static final JmsField<Long> EXPIRATION = define(6, "EXPIRATION", FieldType.LONG);
 
     /**
@@ -45,7 +45,7 @@ public final class JmsField<T> {
      */
     public static final JmsField<Long> DELIVERY_TIME = define(7, "DELIVERY_TIME", FieldType.LONG);
 
-    /** {@code JMSCorrelationID}; bytes are stored as Latin-1 text. */
+    /** The {@code JMSCorrelationID} header. A binary correlation id is stored as Latin-1 text. */
     public static final JmsField<String> CORRELATION_ID =
             define(8, "CORRELATION_ID", FieldType.TEXT);
 
@@ -59,7 +59,7 @@ public final class JmsField<T> {
     public static final JmsField<Map<String, @Nullable Object>> PROPERTIES =
             define(12, "PROPERTIES", FieldType.MAP);
 
-    /** A {@link JmsBodyType}; {@code NONE} if absent. */
+    /** The type of the body, as a {@link JmsBodyType} constant. The default is {@code NONE}. */
     public static final JmsField<Integer> BODY_TYPE = define(13, "BODY_TYPE", FieldType.INT);
 
     /** The message body, or one chunk of a large body. Absent if the body is null. */
@@ -108,8 +108,8 @@ public final class JmsField<T> {
             define(40, "MESSAGES", FieldType.BYTES_LIST);
 
     /**
-     * A list of nested field sets, such as one per delivered message. They cannot contain this
-     * field themselves.
+     * A list of nested field sets, such as one per delivered message. A nested set must not itself
+     * contain {@code ITEMS}.
      */
     public static final JmsField<List<JmsFields>> ITEMS = define(41, "ITEMS", FieldType.RECORDS);
 
@@ -165,7 +165,10 @@ public final class JmsField<T> {
     /** The zero-based index of a chunk of a large message body. */
     public static final JmsField<Integer> INDEX = define(55, "INDEX", FieldType.INT);
 
-    /** An Xid: int32 format id, int8 length of the global id, global id, branch qualifier. */
+    /**
+     * The id of an XA transaction branch. It is encoded as the format id (int32), the length of the
+     * global transaction id (int8), the global transaction id and the branch qualifier.
+     */
     public static final JmsField<byte[]> XID = define(56, "XID", FieldType.BYTES);
 
     /** True if an XA start has the flag {@code TMJOIN} or {@code TMRESUME}. */

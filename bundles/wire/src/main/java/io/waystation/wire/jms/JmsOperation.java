@@ -23,9 +23,9 @@ public enum JmsOperation {
     HEARTBEAT(21001, false),
 
     /**
-     * Closes the connection and frees its resources. Remaining deliveries count as failed, so close
-     * consumers first. If the response is lost, {@code CONNECT} may fail with {@link
-     * JmsError#CONNECTION_UNKNOWN}.
+     * Closes the connection and frees its resources. Unacknowledged deliveries count as failed, so
+     * the client should close its consumers first. If the response is lost, a subsequent {@code
+     * CONNECT} may fail with {@link JmsError#CONNECTION_UNKNOWN}.
      */
     DISCONNECT(21002, false),
 
@@ -82,12 +82,12 @@ public enum JmsOperation {
     /**
      * Grants flow-control credit to a consumer. The request fields are {@code CONSUMER} and
      * optionally {@code COUNT}, {@code BYTES} and {@code DRAIN}. The broker delivers while both the
-     * message credit and the byte credit are positive. Each delivery uses one message and the
-     * length of its envelope.
+     * message credit and the byte credit are positive. Each delivery reduces the message credit by
+     * one, and the byte credit by the size of its envelope.
      *
-     * <p>The request is usually one-way. If it is not, the broker responds after the deliveries,
-     * once the credit is used up or no message is available; {@code receiveNoWait} relies on this.
-     * With {@code DRAIN}, both credits are then set to zero.
+     * <p>The request is usually one-way. Otherwise, the broker first delivers messages until the
+     * credit is exhausted or no message is available, and then responds. {@code receiveNoWait}
+     * relies on this. If {@code DRAIN} is set, both credits are then reset to zero.
      */
     FLOW(21011, false),
 

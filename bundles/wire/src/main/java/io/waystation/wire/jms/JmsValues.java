@@ -15,12 +15,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Encodes the typed values of properties, map bodies and stream bodies: null, the eight primitive
- * wrappers, {@code String} and {@code byte[]}. A value is a type letter and its big-endian bytes;
- * text (UTF-8) and arrays have an int32 length. A map alternates names and values.
+ * Encodes and decodes the values of properties, map bodies and stream bodies. The supported values
+ * are null, the eight primitive wrappers, {@code String} and {@code byte[]}.
  *
- * <p>Encoding another type throws {@link IllegalArgumentException}; decoding malformed bytes throws
- * {@link io.waystation.wire.WireException}.
+ * <p>Each value is encoded as a one-byte type tag followed by its data, in big-endian order.
+ * Strings (UTF-8) and byte arrays are prefixed with an int32 length. A map is encoded as a list of
+ * alternating names and values.
+ *
+ * <p>Encoding an unsupported type throws {@link IllegalArgumentException}. Decoding malformed bytes
+ * throws {@link io.waystation.wire.WireException}.
  */
 public final class JmsValues {
     private JmsValues() {}

@@ -3,9 +3,19 @@ package io.waystation.wire.message;
 import java.nio.ByteBuffer;
 
 /**
- * A cursor over the messages in the body of a batch send. Each is encoded as {@code int32 size,
- * int32 magic, int32 crc, int32 flag, int32 bodyLength, body, int16 propertiesLength, properties}.
- * Not thread-safe.
+ * A cursor over the messages in the body of a batch send. Not thread-safe. Each message has the
+ * following format:
+ *
+ * <pre>
+ * int32  total size, including this field
+ * int32  magic number
+ * int32  CRC
+ * int32  application-defined flag
+ * int32  length of the body
+ * bytes  body
+ * int16  length of the properties
+ * bytes  properties
+ * </pre>
  */
 public final class BatchBody {
 
@@ -78,7 +88,7 @@ public final class BatchBody {
         return view.slice();
     }
 
-    /** Appends one message to a batch body; for producers. */
+    /** Appends one message to a batch body. Producers use this to build a batch. */
     public static void append(ByteBuffer out, int flag, ByteBuffer body, ByteBuffer properties) {
         out.putInt(BYTES_MIN + body.remaining() + properties.remaining());
         out.putInt(0).putInt(0).putInt(flag);

@@ -45,7 +45,7 @@ public final class HostAddress {
         return new HostAddress(ip, in.getInt(at + ip.length));
     }
 
-    /** Writes ip and port at the buffer's position. */
+    /** Writes the IP address and port at the buffer's current position. */
     void write(ByteBuffer out) {
         out.put(ip).putInt(port);
     }

@@ -31,7 +31,7 @@ public final class StoredMessage {
     private int propertiesLength;
 
     /**
-     * Points this view at the message at an index, and checks that its lengths are consistent. It
+     * Wraps the message that starts at the given buffer index, and validates its length fields. It
      * does not verify the body's checksum; see {@link #bodyIsIntact}.
      *
      * @throws MessageFormatException if there is no complete message before the buffer's limit

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * Keeps one connection within its {@link MemoryBudget}. Large responses are built only as fast as
- * the peer reads them. Reading pauses while a memory pool is exhausted and this connection holds a
- * significant amount of it.
+ * the peer reads them. Reading pauses while a memory pool is exhausted and this connection holds
+ * more than {@code SMALL_BYTES} of it.
  *
  * <p>Public methods are thread-safe and do not block; the others run on the I/O thread.
  */
@@ -75,9 +75,9 @@ public final class FlowControl {
      * Queues a task that builds a large response, to run once enough memory is available. Tasks run
      * one at a time, in order; they are dropped when the connection closes.
      *
-     * @param executor starts the given runnable, or returns false if it cannot do so now, in which
-     *     case it is called again later
-     * @return false if too many tasks are queued; this task will not run
+     * @param executor submits a task for execution. If it returns false, the submission is retried
+     *     later
+     * @return false if the task was rejected because too many tasks are queued
      */
     public boolean defer(Predicate<Runnable> executor, Runnable task) {
         if (deferredCount.incrementAndGet() > DEFERRED_MAX) {
@@ -90,16 +90,16 @@ public final class FlowControl {
     }
 
     /**
-     * Charges the size of a request body that a handler retains to the memory budget. A negative
-     * value releases the memory.
+     * Adds the size of a retained request body to this connection's memory usage. A negative value
+     * releases the memory.
      */
     public void addRequestBytes(long delta) {
         requests.add(delta);
     }
 
     /**
-     * Charges the size of a response that is being built to the memory budget. A negative value
-     * releases the memory.
+     * Adds the size of a response under construction to this connection's memory usage. A negative
+     * value releases the memory.
      */
     public void addResponseBytes(long delta) {
         responses.add(delta);

@@ -19,7 +19,10 @@ final class FrameDecoder {
     private static final int LENGTH_BYTES = 4;
     private static final int FIRST_BYTES = 16 * 1024;
 
-    /** "PRI ", the start of the HTTP/2 connection preface, read as a frame length. */
+    /**
+     * The first four bytes of the HTTP/2 connection preface ("PRI "), as they appear when decoded
+     * as a frame length.
+     */
     private static final int HTTP2_PREFACE = 0x50524920;
 
     private final int frameBytesMax;

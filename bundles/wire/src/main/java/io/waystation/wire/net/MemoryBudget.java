@@ -23,8 +23,8 @@ public final class MemoryBudget {
     final Pool responses;
 
     /**
-     * The one connection that is currently allowed to exceed the exhausted request pool, so that it
-     * can finish receiving a frame.
+     * The connection that may currently exceed the request pool's limit in order to finish
+     * receiving a frame. Only one connection at a time may do so.
      */
     final AtomicReference<@Nullable FlowControl> overdraft = new AtomicReference<>();
 

@@ -14,8 +14,8 @@ final class Outgoing {
     final @Nullable PendingCall call;
 
     /**
-     * The next element of the outbox's linked list, which is the previously added command until the
-     * list is reversed.
+     * The next node in the outbox's linked list. The list is built newest first, and is reversed
+     * before the commands are written.
      */
     @Nullable Outgoing next;
 

@@ -95,7 +95,9 @@ public final class RemotingOptions {
         return this;
     }
 
-    /** Sets how TLS is used, replacing any earlier choice; default: disabled. */
+    /**
+     * Sets the TLS options, replacing any earlier TLS configuration. TLS is disabled by default.
+     */
     public RemotingOptions tls(TlsOptions options) {
         tls = options;
         sslContext = null;

@@ -9,12 +9,12 @@ public interface RequestHandler {
     /**
      * Handles a request. Called on the channel's I/O thread in order of arrival; must not block.
      * Respond at most once with {@link RemotingChannel#respond}, now or later, from any thread. The
-     * request is released when this returns, so retain it if its body is needed later (see {@link
-     * RemotingCommand}).
+     * request is released when this method returns, so retain it if its body is needed later (see
+     * {@link RemotingCommand}).
      *
-     * @throws Exception to send an error response: a {@link io.waystation.wire.WireException}'s
-     *     code and message, otherwise SYSTEM_ERROR. The error is logged in one line, and the
-     *     channel stays open
+     * @throws Exception if the request fails. The peer receives the code and message of a {@link
+     *     io.waystation.wire.WireException}, or SYSTEM_ERROR for any other exception. The error is
+     *     logged in one line, and the channel stays open
      */
     void handle(RemotingChannel channel, RemotingCommand request) throws Exception;
 }

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * How a client or server uses TLS 1.2 and 1.3. A client verifies the server's certificate and host
- * name. Immutable.
+ * The TLS configuration of a client or server. TLS 1.2 and 1.3 are supported. By default, a client
+ * verifies the server's certificate and host name. Immutable.
  */
 public final class TlsOptions {
     private static final List<String> PROTOCOLS = Arrays.asList("TLSv1.3", "TLSv1.2");

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection that is idle or whose peer has stopped reading, and does so much sooner if
- * the memory budget is exhausted. It checks a few times per timeout instead of recording the time
- * of each message. Used only on the connection's I/O thread.
+ * Closes a connection that is idle or whose peer has stopped reading. While the memory budget is
+ * exhausted, slow connections are closed much sooner. The watchdog polls a few times per timeout
+ * period instead of timestamping each message. Used only on the connection's I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Watchdog {
@@ -40,8 +40,8 @@ final class Watchdog {
     private boolean hasPartialFrame;
     private boolean isProgressCheckScheduled;
 
-    // The number of bytes that must still be sent to and received from the peer in the current
-    // period, to pass the minimum-progress check.
+    // The bytes that must still be transferred in each direction before the current period ends.
+    // They enforce PROGRESS_BYTES_MIN.
     private long sendDueBytes;
     private long receiveDueBytes;
 

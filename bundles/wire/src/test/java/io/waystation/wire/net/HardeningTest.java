@@ -57,7 +57,7 @@ class HardeningTest {
                 "00000003",
                 "ffffffff",
                 "7fffffff",
-                "01000001", // This and the four above have an invalid frame length.
+                "01000001", // The first five frames have an invalid length.
                 "00000010" + "00000020", // header longer than the frame
                 "00000010" + "02000004" + "7b7d7b7d00000000", // unknown serialisation
                 "00000006" + "00000002" + "7b7d", // JSON without a code
