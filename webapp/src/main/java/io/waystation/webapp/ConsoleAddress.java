@@ -16,7 +16,8 @@ import java.util.Set;
  * @param bind the local address to bind
  * @param host the host name by which browsers reach the console
  * @param isOpen whether the console is reachable from other machines
- * @param isSecure whether it uses HTTPS; on loopback, only if explicitly configured
+ * @param isSecure whether the console uses HTTPS. On a loopback address, HTTPS must be enabled
+ *     explicitly.
  */
 record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isSecure) {
 
@@ -82,8 +83,8 @@ record ConsoleAddress(InetAddress bind, String host, boolean isOpen, boolean isS
     }
 
     /**
-     * Returns the message for the operator at startup that says who can reach the console and
-     * whether it uses HTTPS.
+     * Returns the startup note that describes the console's network exposure and whether it uses
+     * HTTPS.
      */
     String note(@Nullable ServerKey key) {
         if (key != null) {

@@ -25,8 +25,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * A bound port and its web server, which starts in the background. Connections wait in the port's
- * backlog until then. Thread-safe.
+ * Binds an HTTP port and starts its web server in the background. Connections wait in the accept
+ * backlog until the server has started. Thread-safe.
  */
 final class HttpListener {
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);

@@ -138,8 +138,8 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Kills the process and waits for it to exit, because it writes to a directory that is deleted
-     * next.
+     * Kills the process and waits for it to exit, so that the test can safely delete its home
+     * directory.
      */
     @Override
     public void close() {

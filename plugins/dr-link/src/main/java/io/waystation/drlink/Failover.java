@@ -31,8 +31,8 @@ final class Failover {
     private final NewGroups newGroups;
 
     /**
-     * The site epoch number that an earlier attempt of the current failover chose. That attempt may
-     * already have sent it to the voters.
+     * The site epoch number chosen for the current failover. Retries reuse it, because an earlier
+     * attempt may already have sent it to the voters.
      */
     private volatile int chosenEpoch;
 
@@ -160,13 +160,12 @@ final class Failover {
     }
 
     /**
-     * Returns the number of the site epoch that this failover starts. If this site is the mirror in
-     * the latest known epoch, it uses the next number, because no other site can start the epoch
-     * that follows.
+     * Returns the site epoch number for this failover. If this site is the mirror in the latest
+     * known epoch, the result is the next number, because only the mirror can start that epoch.
      *
-     * <p>In any other case, the other site may have been promoted without reporting it, so at least
-     * one number is skipped. One site then uses odd numbers and the other even ones, so they never
-     * start the same epoch.
+     * <p>Otherwise the other site may have been promoted without this site's knowledge, so at least
+     * one number is skipped. In that case one site picks only odd numbers and the other only even
+     * numbers, so they never start the same epoch.
      */
     private int nextEpoch(SiteStatus own, long logId) {
         int latest =
@@ -234,9 +233,9 @@ final class Failover {
 
     /**
      * Returns whether the primary became reachable again within the last lease period. Automatic
-     * failover is suspended during that period, so that the primary can renew its lease. Otherwise
-     * a lagging mirror would fetch records only until the possible data loss is within the limit.
-     * It would then take over and lose the remaining records.
+     * failover is suspended during that period, so that the primary can renew its lease. Without
+     * this grace period, a lagging mirror would take over as soon as its lag fell within the data
+     * loss limit, and the records not yet fetched would be lost.
      */
     private boolean hasPeerJustReturned() {
         boolean isReachable = context.peer().isPresent();

@@ -112,9 +112,9 @@ final class GroupLink implements AutoCloseable {
                                         .authority()
                                         .observeFeatureLevel(peer.status().featureLevel()));
         try {
-            // Start the first site epoch of a new group before calling observePeer, because that
-            // call allows a newly started primary to accept writes. The group's log then begins
-            // with the record of its first site epoch.
+            // Call linkIfNew before observePeer, which allows a newly started primary to accept
+            // writes. This order ensures that a new group's log begins with the record that starts
+            // its first site epoch.
             context.peer().ifPresent(peer -> linkIfNew(own, peer.status()));
         } finally {
             observePeer(own);

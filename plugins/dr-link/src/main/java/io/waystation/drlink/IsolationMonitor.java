@@ -4,8 +4,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops this node's name server from serving routes once neither the witness nor the other site has
- * responded for one lease period, because the other site may then have taken over. Not thread-safe.
+ * Detects that this node is isolated, meaning that neither the witness nor the other site has
+ * responded for one lease period. The node's name server then stops serving routes, because the
+ * other site may have taken over. Not thread-safe.
  */
 final class IsolationMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationMonitor.class);

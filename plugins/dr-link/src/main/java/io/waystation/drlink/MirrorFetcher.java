@@ -33,8 +33,7 @@ final class MirrorFetcher {
     private final LinkContext context;
 
     /**
-     * The site epoch in which this log was last found to have records that the primary lacks, or
-     * null.
+     * The site epoch in which this log was last found to have diverged from the primary's, or null.
      */
     private volatile @Nullable SiteEpoch divergedIn;
 
@@ -48,9 +47,9 @@ final class MirrorFetcher {
     }
 
     /**
-     * Replicates from the other site until the master of either site or this site's epoch changes.
-     * One response is fetched while the previous one commits, so memory use does not depend on the
-     * lag.
+     * Replicates from the other site until either site changes its master or this site's epoch
+     * changes. The next batch is fetched while the previous one commits. At most two batches are in
+     * flight, so memory use does not depend on the lag.
      *
      * @param onProgress called whenever the link has made progress or is caught up
      */

@@ -15,8 +15,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Handles groups that are created while the other site is lost, by making the surviving site their
- * primary. It also registers the existing groups with the witness. Thread-safe; methods block.
+ * Makes this site the primary of broker groups that are created while the other site is lost. Also
+ * registers the existing groups with the witness. Thread-safe; methods block.
  */
 final class NewGroups {
     private static final Logger LOG = LoggerFactory.getLogger(NewGroups.class);
@@ -76,8 +76,8 @@ final class NewGroups {
 
     /**
      * Returns whether every linked group has failed over to this site, and the other site has not
-     * rejoined since. This evidence is required when there is no witness, because an unreachable
-     * site may only be partitioned and may create the same group itself.
+     * rejoined since. Without a witness, this check decides whether the other site counts as lost.
+     * Being unreachable is not enough, because a partitioned site could create the same group.
      */
     private boolean isOtherSiteDeclaredLost() {
         List<SiteEpoch> own = epochsAt(context.options().site());

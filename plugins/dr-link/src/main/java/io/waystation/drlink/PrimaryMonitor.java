@@ -138,12 +138,12 @@ final class PrimaryMonitor {
     /**
      * Returns the write limit for the site lease: the log size up to which the primary may write.
      * If the configured lag action refuses writes, the limit is the mirror's log size plus the
-     * allowed lag. Otherwise the limit keeps moving ahead of the primary's log, so that writes
-     * never reach it.
+     * allowed lag. Otherwise the limit advances with the primary's log, so that writes never reach
+     * it.
      *
-     * <p>A moving limit stays only about half of the allowed lag ahead of the log, because voters
-     * estimate the possible data loss from the highest limit that they have granted. With a higher
-     * limit, a mirror that has just reconnected could not take over, however small its lag.
+     * <p>In the second case, the headroom is only about half of the allowed lag. Voters estimate
+     * the possible data loss from the highest limit that they have granted. More headroom would
+     * therefore prevent a failover to a mirror that has just reconnected, even if its lag is small.
      */
     private long bytesLimit(LogPoint own, @Nullable LogPoint mirrored) {
         long ahead = own.bytes() + (limits.lagBytesMax() + limits.throttledBytes()) / 2;

@@ -45,10 +45,7 @@ final class Seeding {
         this.seed = context.group().seed();
     }
 
-    /**
-     * Performs the next step of initializing this replica from a snapshot, if one is due. Returns
-     * whether that initialization is in progress.
-     */
+    /** Performs the next seeding step, if one is due. Returns whether seeding is in progress. */
     boolean step(Runnable onProgress) {
         MirrorSeed.Progress own = seed.progress();
         List<ReplicaView> replicas =
@@ -101,15 +98,15 @@ final class Seeding {
     }
 
     /**
-     * Runs the promotion of this master to primary although its log is stale, instead of completing
-     * the seeding. Thread-safe.
+     * Preempts seeding in order to promote this master to primary, even though its log is stale.
+     * Thread-safe.
      *
-     * <p>The promotion holds this object's lock, so this replica cannot stage the snapshot at the
-     * same time. That protects the old data, because no replica replaces its data until all
+     * <p>The promotion runs under this object's lock, so this replica cannot stage the snapshot
+     * concurrently. That protects the old data, because no replica replaces its data until all
      * replicas have staged the snapshot.
      *
-     * @throws WaystationException ({@code RETRY}) if the seeding can already complete without the
-     *     other site
+     * @throws WaystationException ({@code RETRY}) if seeding can already complete without the other
+     *     site
      */
     synchronized void preempt(Runnable promotion) {
         List<ReplicaView> replicas =

@@ -41,8 +41,8 @@ final class SplitBrainMonitor {
     }
 
     /**
-     * Returns whether the two sites are in a split brain. A fenced former primary does not count,
-     * because it recovers automatically, unless its log is unrelated to the other site's.
+     * Returns whether the two sites are in a split-brain state. A fenced former primary counts only
+     * if the sites have different log ids. With the same log id, it recovers automatically.
      */
     private static boolean conflict(SiteStatus own, SiteStatus peer) {
         return isSameLog(own, peer)

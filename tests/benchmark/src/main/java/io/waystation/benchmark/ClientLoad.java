@@ -19,8 +19,8 @@ interface ClientLoad extends AutoCloseable {
     void sendAsync(String topic, byte[] body, Consumer<Boolean> callback) throws Exception;
 
     /**
-     * Consumes a topic from the earliest offset, counting the latch down for each message until it
-     * reaches zero.
+     * Consumes a topic from the earliest offset. Counts down {@code remaining} for each message,
+     * and returns when it reaches zero.
      */
     void consume(String topic, String group, CountDownLatch remaining) throws Exception;
 

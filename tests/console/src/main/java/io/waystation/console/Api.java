@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A minimal client of the HTTP API, used as a script would use it. Not thread-safe. */
+/** A minimal HTTP API client for tests. Not thread-safe. */
 final class Api {
 
     private static final Pattern TOKEN = Pattern.compile("\"token\":\"([0-9a-f]+)\"");

@@ -265,7 +265,7 @@ final class Browser implements AutoCloseable {
                                 : null);
     }
 
-    /** Clicks the cell of a grid that has exactly that text. */
+    /** Clicks the grid cell whose text equals {@code text}. */
     void clickCell(String gridCss, String text) {
         await(
                 text + " in " + gridCss,

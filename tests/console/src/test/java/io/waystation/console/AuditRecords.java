@@ -25,8 +25,8 @@ final class AuditRecords {
     private AuditRecords() {}
 
     /**
-     * Fails if no node has logged a successful run of an action that the test {@linkplain
-     * CarriesOut declares}.
+     * Asserts that the nodes have logged a success record for each audited action in the test's
+     * {@link CarriesOut} annotations.
      *
      * @param homes the nodes' home directories
      */

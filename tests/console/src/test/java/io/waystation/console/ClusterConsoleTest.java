@@ -121,8 +121,8 @@ final class ClusterConsoleTest {
     }
 
     /**
-     * Waits until the page shows the current master, and no other node, as master. Returns that
-     * node.
+     * Waits until the page marks exactly the current master as master, and returns that node's
+     * name.
      */
     private String seeMaster(String badge) {
         String[] master = {""};
@@ -203,7 +203,10 @@ final class ClusterConsoleTest {
         assertTrue(notifications.contains(result), notifications);
     }
 
-    /** Submits a dialog that reports only failures, and waits until an element shows the text. */
+    /**
+     * Submits a dialog and waits until an element shows the text. The dialog shows no success
+     * notification, so any notification ends the wait early.
+     */
     private void submitAndSee(String css, String text) {
         browser.click("#submit");
         browser.until(

@@ -46,8 +46,8 @@ final class TlsConsoleTest {
     private static void acceptProposal(Browser browser, ConsoleNode node) {
         browser.go("/guide");
         browser.click("#next");
-        // Make the wizard propose TLS without using a remote host: it treats the upper-case
-        // spelling of localhost as a remote address.
+        // The wizard proposes TLS only for a non-local address. It treats upper-case LOCALHOST as
+        // non-local, so the test needs no remote host.
         browser.type("#node-address", "LOCALHOST");
         browser.click("#next");
         browser.seeText("#step", "Step 3 of 4");

@@ -33,8 +33,8 @@ record Scenario(int seed, Kind kind, int brokerGroups, boolean usesSql, List<Ste
     }
 
     /**
-     * Generates the scenario for a seed. Any ten consecutive seeds cover each consumer kind on one
-     * and on three broker groups.
+     * Generates the scenario for a seed. Any ten consecutive seeds cover every combination of
+     * consumer kind and cluster size (one or three broker groups).
      */
     static Scenario of(int seed) {
         SplittableRandom random = new SplittableRandom(seed);

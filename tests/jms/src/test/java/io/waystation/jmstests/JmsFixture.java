@@ -194,8 +194,8 @@ public abstract class JmsFixture {
     }
 
     /**
-     * Returns a listener that passes the message of a successful asynchronous send, or the
-     * exception of a failed one, to the consumer.
+     * Returns a completion listener that reports the outcome of each asynchronous send to {@code
+     * outcomes}: the message on success, or the exception on failure.
      */
     protected static CompletionListener onOutcome(Consumer<Object> outcomes) {
         return new CompletionListener() {

@@ -17,11 +17,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Creates the node's self-signed console certificate once. It is stored in an owner-only directory,
- * as a key store, its password, and a PEM copy for clients to trust.
+ * Creates the console's self-signed certificate on first use. The key store, its password file and
+ * a PEM copy of the certificate for clients are stored in an owner-only directory.
  *
- * <p>It is generated with {@code keytool}, which is part of every Java runtime
- * (docs/decisions/0008).
+ * <p>The certificate is generated with {@code keytool}, which is part of every Java runtime (see
+ * docs/decisions/0008).
  */
 public final class SelfSignedCertificate {
 

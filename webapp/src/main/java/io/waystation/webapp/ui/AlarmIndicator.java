@@ -6,7 +6,7 @@ import io.waystation.management.alert.Alarms;
 
 import java.util.concurrent.Future;
 
-/** The number of active alarms, in the header of every page. Links to the overview. */
+/** A badge in the page header that shows the number of active alarms and links to the overview. */
 final class AlarmIndicator extends Anchor {
     private static final long serialVersionUID = 1;
 

@@ -93,8 +93,8 @@ public final class Form {
         Button submit = new Button(view.getTranslation(submitKey), event -> submit(work));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        // Let Enter submit the dialog, unless it has a text area or a row filter. In those fields,
-        // Enter must not confirm the dialog.
+        // Bind the Enter key to the submit button, unless the dialog has a text area or a row
+        // filter, where users press Enter without meaning to submit.
         if (fields.getChildren().noneMatch(TextArea.class::isInstance)
                 && !RowFilter.hasGrids(fields)) {
             submit.addClickShortcut(Key.ENTER).listenOn(dialog);

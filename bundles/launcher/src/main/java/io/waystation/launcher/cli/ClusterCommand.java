@@ -176,9 +176,9 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the default name server addresses: {@code nameserver.list} if it is set, otherwise
-     * the address of the local node's name server. That is the bound address if the node is
-     * running, and the configured address if it is not.
+     * Returns the default name server addresses. They come from {@code nameserver.list} if it is
+     * set. Otherwise the local node's name server is used, at its actual address if the node is
+     * running and at its configured address if not.
      */
     private String localNameServers() throws IOException {
         Home home = home();

@@ -41,9 +41,8 @@ public final class HelpCommand implements Callable<Integer> {
     }
 
     /**
-     * Joins each description line that ends mid-sentence with the next line, for a command and its
-     * subcommands. Picocli shows only the first line as the summary, so it must be a complete
-     * sentence.
+     * Removes line breaks within sentences from the descriptions of a command and its subcommands.
+     * Picocli shows only the first line as the summary, so that line must be a complete sentence.
      */
     public static void joinSentences(CommandLine command) {
         UsageMessageSpec usage = command.getCommandSpec().usageMessage();

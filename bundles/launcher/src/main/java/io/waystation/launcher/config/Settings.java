@@ -109,7 +109,8 @@ public record Settings(
                     + " (see 'waystation help import rocketmq')";
         }
         Optional<String> nearest = nearest(key);
-        // Do not print the key: it may be a secret that was wrapped onto its own line.
+        // Do not print an unrecognizable key, because it may be a secret value that an editor
+        // wrapped onto a new line.
         if (nearest.isEmpty() && !key.contains(".")) {
             return "unknown setting";
         }

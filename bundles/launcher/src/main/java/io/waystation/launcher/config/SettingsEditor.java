@@ -96,8 +96,8 @@ public record SettingsEditor(Home home, Map<String, String> overrides)
     }
 
     /**
-     * Writes a copy of the settings next to the settings file, under the same name plus the given
-     * suffix. The copy gets the same permissions, because it contains the same secrets.
+     * Writes the content to a sibling of the settings file, named by appending the suffix. It gets
+     * the settings file's permissions, because it contains the same secrets.
      */
     private static void writeSibling(Home home, String suffix, byte[] content) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(home.settings());

@@ -97,8 +97,9 @@ final class SettingsRules {
     }
 
     /**
-     * Checks that explicitly configured ports differ. Default ports are skipped, because their
-     * component may not be installed; if it is, the conflict is reported when the port is opened.
+     * Checks that no two explicitly configured ports are equal. Default ports are not checked,
+     * because the component that uses one may not be installed. A conflict with a default port is
+     * reported when that port is bound.
      */
     private static void checkPorts(Settings settings, List<String> problems) {
         Map<Integer, String> users = new HashMap<>();

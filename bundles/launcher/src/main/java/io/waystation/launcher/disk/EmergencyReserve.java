@@ -19,10 +19,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Reserves disk space in a placeholder file, and deletes the file when the disk is full. The
  * operator needs that space to recover, because signing in, shortening retention and trimming a log
- * all write before anything is deleted.
+ * all require disk writes before any space is freed.
  *
- * <p>The file is smaller than the free space that brokers require to accept writes, so new messages
- * cannot use up the released space.
+ * <p>The file is smaller than the minimum free space at which brokers accept writes, so new
+ * messages cannot use up the released space.
  */
 public final class EmergencyReserve {
     private static final Logger LOG = LoggerFactory.getLogger(EmergencyReserve.class);

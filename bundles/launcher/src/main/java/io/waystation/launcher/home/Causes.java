@@ -27,8 +27,8 @@ public final class Causes {
 
     private static String part(Throwable cause) {
         String message = cause.getMessage();
-        // Messages of launcher and OSGi exceptions are self-explanatory. Those of other exceptions
-        // are printed with the exception's type name.
+        // Prefix the message with the exception's class name, except for launcher and OSGi
+        // exceptions, whose messages are self-explanatory.
         boolean plain =
                 cause instanceof StartException
                         || cause.getClass().getName().startsWith("org.osgi.");

@@ -65,8 +65,8 @@ public record Home(Path root) {
     }
 
     /**
-     * Returns the file with the messaging credentials for CLI commands that the node's OS user
-     * runs. The file does not exist until a client user has been created.
+     * Returns the file with the client credentials that CLI commands use when run as the node's OS
+     * user. The file does not exist until a client user has been created.
      */
     public Path clientKeys() {
         return data().resolve("client-keys");
@@ -113,8 +113,10 @@ public record Home(Path root) {
     }
 
     /**
-     * Checks that the current OS user can access this home directory, which is needed to find out
-     * whether its node is running. Returns this object, or throws if access is denied.
+     * Checks that the current OS user can access this home directory, and throws if not. Without
+     * access, a command cannot determine whether the node is running.
+     *
+     * @return this object
      */
     public Home requireAccess() {
         for (Path directory : List.of(root, data())) {

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class NodeLock implements AutoCloseable {
 
     /**
-     * Number of lock attempts. {@code status} briefly holds the lock when no node is running, which
-     * must not be mistaken for a running node.
+     * The number of attempts to acquire the lock. Retries are needed because {@code waystation
+     * status} briefly holds the lock, which could otherwise be mistaken for a running node.
      */
     private static final int ATTEMPTS = 10;
 

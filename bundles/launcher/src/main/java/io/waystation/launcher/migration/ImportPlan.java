@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The settings, topics, consumer groups and users that were found in RocketMQ's files and are to be
- * imported. Not thread-safe.
+ * The settings, topics, consumer groups and users to import, as read from RocketMQ's files. Not
+ * thread-safe.
  */
 final class ImportPlan {
 
@@ -37,8 +37,8 @@ final class ImportPlan {
     }
 
     /**
-     * Records the name of a RocketMQ cluster or broker. RocketMQ creates an internal topic with
-     * each such name.
+     * Records the name of a RocketMQ cluster or broker, so that the internal topic of the same name
+     * can be recognized.
      */
     void addServerName(String name) {
         serverNames.add(name);

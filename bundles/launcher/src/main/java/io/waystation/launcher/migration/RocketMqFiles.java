@@ -70,8 +70,8 @@ final class RocketMqFiles {
         if (!Files.isDirectory(path)) {
             return List.of(path);
         }
-        // Keep a file whose existence cannot be determined, so that the attempt to read it reports
-        // the actual error.
+        // Filter with notExists() so that inaccessible files stay in the list. Reading them then
+        // reports the actual error.
         List<Path> found =
                 DIRECTORIES.stream()
                         .map(path::resolve)

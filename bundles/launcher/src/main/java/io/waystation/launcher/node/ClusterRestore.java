@@ -18,7 +18,10 @@ import java.util.List;
  * cluster with identical replicas.
  */
 record ClusterRestore(Home home) {
-    /** The entries of the data directory that refer to the old cluster's logs, terms and id. */
+    /**
+     * The files and subdirectories of the data directory that a restore deletes, because they refer
+     * to the old cluster's logs, terms and id.
+     */
     private static final List<String> REPLACED =
             List.of("groups", "controller", "topology", "cluster.properties", "cluster-nodes");
 

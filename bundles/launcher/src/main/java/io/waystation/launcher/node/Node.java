@@ -54,8 +54,8 @@ public final class Node {
             Duration.ofSeconds(Integer.getInteger("waystation.stop.limit", 20));
 
     /**
-     * The total time allowed for the constructors of the roles' OSGi components. They only open
-     * ports and do not run log recovery.
+     * The timeout for activating the OSGi components of all roles. Activation only opens ports and
+     * does not include log recovery.
      */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
@@ -202,7 +202,7 @@ public final class Node {
 
     /**
      * Shuts the node down asynchronously, because another process is running under the same node
-     * id. The process exits with a code for which systemd does not restart it.
+     * id. The exit code prevents systemd from restarting the node.
      */
     private void stopAsDuplicate(String reason) {
         if (!stopping) {

@@ -122,8 +122,8 @@ public record NodeState(
     }
 
     /**
-     * Returns the start time of this process, from the same source that {@link #process()} compares
-     * it with.
+     * Returns the start time of this process. It uses the same OS source as {@link #process()}, so
+     * that the two values are comparable.
      */
     public static Instant startOfThisProcess() {
         return ProcessHandle.current().info().startInstant().orElseGet(Instant::now);

@@ -24,9 +24,9 @@ import java.util.List;
  * Executes a restore that was requested while the node was running. A restore requires closed
  * stores, so it runs at the next start and is repeated if it is interrupted.
  *
- * <p>The file {@code data/restore} names the backup in a {@code folder = …} line. Afterwards it is
- * renamed to {@code data/restore.done}, with a {@code failure = …} line if the restore failed and
- * left the data unchanged.
+ * <p>The request is the file {@code data/restore}, whose {@code folder} property is the backup
+ * directory. After the restore, the file is renamed to {@code data/restore.done}. If the restore
+ * failed and left the data unchanged, a {@code failure} property is added.
  */
 final class PendingRestore {
 

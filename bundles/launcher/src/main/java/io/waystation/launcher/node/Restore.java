@@ -34,9 +34,9 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     private static final String MEMBERS = ".members";
 
     /**
-     * The default number of offsets that a restored cluster skips between the end of the backup and
-     * its first new message. A site failover skips the same number. It is assumed to exceed the
-     * number of messages written since the backup, so that no offset is reused.
+     * The default offset gap between the last restored message and the first new message of a
+     * cluster. A site failover uses the same gap. It is assumed to exceed the number of messages
+     * written since the backup, so that no offset is reused.
      */
     private static final long CLUSTER_OFFSET_GAP = 1L << 44;
 
@@ -166,8 +166,8 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Returns the names of the groups on disk. Names with a dot are skipped, because they belong to
-     * other data, such as a removed replica.
+     * Returns the names of the broker groups that have a data directory. Directories with a dot in
+     * their name are skipped, because they hold other data, such as a removed replica.
      */
     private List<String> storedGroups() {
         return Directories.list(home.groups()).stream()
@@ -239,8 +239,8 @@ public record Restore(Home home, Settings settings, List<RestoredGroup> unlisted
     }
 
     /**
-     * Writes the marker file that identifies a new node. Without it, the node would mistake the
-     * restored data for data of an earlier release whose upgrade has not been finalized.
+     * Writes the marker file that identifies a new node. Without it, the node would assume that an
+     * earlier release wrote the restored data, and that an upgrade has yet to be finalized.
      */
     private void markNew() throws IOException {
         DurableFiles.replace(home.data().resolve("new-node"), "");

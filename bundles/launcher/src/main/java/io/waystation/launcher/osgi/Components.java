@@ -62,8 +62,8 @@ public final class Components {
     }
 
     /**
-     * Returns the installation's unsatisfied components, each with its missing references or
-     * configuration.
+     * Describes each unsatisfied component of the built-in bundles, with the references or
+     * configuration that it lacks.
      */
     List<String> waiting() {
         List<String> waiting = new ArrayList<>();

@@ -32,10 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The OSGi framework of one node with the bundles of the installation.
+ * Manages a node's OSGi framework and its built-in bundles.
  *
- * <p>Used by the thread that starts the node; {@link #stop} and {@link #awaitStop} may be called by
- * any thread.
+ * <p>The startup methods are confined to the thread that starts the node. {@link #stop} and {@link
+ * #awaitStop} may be called from any thread.
  */
 public final class Container {
 

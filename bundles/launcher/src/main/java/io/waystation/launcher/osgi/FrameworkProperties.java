@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 final class FrameworkProperties {
 
     /**
-     * The plugin watcher's poll interval. A new jar is installed once two polls find it unchanged,
-     * so within two intervals.
+     * The plugin watcher's poll interval. A new jar is installed once it is unchanged between two
+     * polls, which takes at most two intervals.
      */
     private static final int PLUGIN_POLL_MS = 1_000;
 

@@ -22,9 +22,10 @@ import java.util.stream.Collectors;
 
 /**
  * Waits until each expected role has registered a service with the property {@code
- * waystation.role}, and logs what is still missing.
+ * waystation.role}, and logs the roles that are still missing.
  *
- * <p>One thread waits; the framework's threads call the listener.
+ * <p>Only one thread may call {@link #await}. Service events arrive on the OSGi framework's
+ * threads.
  */
 public final class Readiness {
 

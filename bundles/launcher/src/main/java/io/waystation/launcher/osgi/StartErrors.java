@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * Collects framework errors while the installation's bundles start. After {@link #close}, errors,
- * including those of plugins, are only logged.
+ * Collects OSGi framework errors while the built-in bundles start. Errors that occur after {@link
+ * #close}, including plugin errors, are only logged.
  */
 final class StartErrors implements FrameworkListener {
 

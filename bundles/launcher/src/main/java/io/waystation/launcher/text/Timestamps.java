@@ -25,11 +25,13 @@ public final class Timestamps {
     private Timestamps() {}
 
     /**
-     * Reads ISO 8601, {@code 2026-12-25 08:52:00}, {@code 2026/12/25 8:52} or a date alone.
+     * Parses a timestamp. The accepted formats are ISO 8601, {@code 2026-12-25 08:52:00}, {@code
+     * 2026/12/25 8:52}, and a date without a time.
      *
-     * @param zone applies if the text has no offset
-     * @throws java.time.format.DateTimeParseException if the text has another form
-     * @throws IllegalArgumentException if a clock change skips or repeats that local time
+     * @param zone the time zone to use if the text has no UTC offset
+     * @throws java.time.format.DateTimeParseException if the text has any other format
+     * @throws IllegalArgumentException if the local time is invalid or ambiguous in the zone, as
+     *     during a daylight saving time transition
      */
     public static Instant parse(String text, ZoneId zone) {
         TemporalAccessor parsed = FORMAT.parse(text.strip().replace('/', '-'));

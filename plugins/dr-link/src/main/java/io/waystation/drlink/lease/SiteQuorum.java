@@ -32,12 +32,12 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
     }
 
     /**
-     * Asks the voters to revoke a site epoch. The mirror may be promoted if the result is {@code
-     * ACCEPTED}. A dry-run ballot is sent first, so that nothing is revoked if only the link
-     * between the sites or only the witness has failed.
+     * Requests that the voters revoke a site epoch. The mirror may be promoted if the result is
+     * {@code ACCEPTED}. A dry-run ballot is sent first, so that a failure of just the witness or
+     * just the inter-site link revokes nothing.
      *
-     * @param bytes the highest granted write limit at which the data loss is acceptable; see {@link
-     *     Ballot#bytes}
+     * @param bytes the data loss bound: a voter refuses if it has granted a higher write limit; see
+     *     {@link Ballot#bytes}
      */
     public CompletableFuture<Vote> revoke(long logId, int epoch, long bytes) {
         Ballot revoke = new Ballot(Ballot.Motion.REVOKE, logId, epoch, bytes);

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
  */
 public final class SiteVoter {
     /**
-     * The divisor of the safety margin: a voter waits a tenth longer than the lease lasts, which
-     * covers clock drift.
+     * Determines the safety margin for clock drift: a voter treats a lease as valid for an extra
+     * tenth of its duration.
      */
     private static final int MARGIN_DIVISOR = 10;
 

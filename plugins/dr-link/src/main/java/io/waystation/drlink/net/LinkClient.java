@@ -43,8 +43,9 @@ public final class LinkClient implements AutoCloseable {
      * Sends a request and waits for the response.
      *
      * @param timeoutMs the read timeout
-     * @throws WaystationException {@code RETRY} if the connection fails, in which case the request
-     *     may have been executed; otherwise the error of the node's handler
+     * @throws WaystationException if the remote handler fails, with that handler's error, or with
+     *     {@code RETRY} if the connection fails. After a connection failure, the request may have
+     *     been executed.
      */
     public PacketReader call(Consumer<PacketWriter> request, int timeoutMs) {
         PacketWriter packet = new PacketWriter().number(LinkFrames.VERSION);

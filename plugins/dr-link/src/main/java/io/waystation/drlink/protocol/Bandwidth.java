@@ -35,8 +35,8 @@ public final class Bandwidth {
 
     synchronized void charge(int bytes) {
         if (bytesPerSecond > 0) {
-            // Count the time that the request itself took towards the rate-limiting delay, but
-            // credit at most one interval between requests.
+            // Deduct the time already spent on the request from the throttling delay. The deduction
+            // is capped at one request interval, which limits bursts.
             long earliestNs = System.nanoTime() - TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
             paidUntilNs =
                     earliestNs

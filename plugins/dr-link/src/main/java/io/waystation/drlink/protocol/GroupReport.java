@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A node's report about one of its replicas.
+ * A node's status report for one of its replicas.
  *
- * @param status the replica's status, or null while it is closed
- * @param lagMs on a primary's master, the age of the oldest record that the mirror lacks; otherwise
- *     -1
+ * @param status the replica's status, or null while the replica is closed
+ * @param lagMs the age of the oldest record that the mirror lacks, or -1 unless this replica is the
+ *     primary site's master
  * @param leaseLeftNs the remaining time of the site lease that this replica holds, or 0
- * @param problem the reason why the link is not working, or empty
+ * @param problem a description of the link's current failure, or empty if there is none
  */
 public record GroupReport(
         GroupName name,

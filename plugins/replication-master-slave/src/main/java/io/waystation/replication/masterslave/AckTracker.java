@@ -34,8 +34,8 @@ final class AckTracker {
     }
 
     /**
-     * Changes the acknowledgement mode. A change to {@code sync} takes effect immediately, and a
-     * change to {@code async} once the current log is committed.
+     * Changes the acknowledgement mode. A change to {@code sync} takes effect immediately. A change
+     * to {@code async} takes effect once the log is committed up to {@code lastIndex}.
      *
      * @param lastIndex the last index of the log
      */
@@ -63,10 +63,7 @@ final class AckTracker {
         }
     }
 
-    /**
-     * Returns whether any record can be acknowledged now that the master's log is durable up to the
-     * index.
-     */
+    /** Returns whether any pending record can be acknowledged, given the master's durable index. */
     boolean hasDue(long durableIndex) {
         return mode == AckMode.MASTER_ONLY
                 && !pending.isEmpty()

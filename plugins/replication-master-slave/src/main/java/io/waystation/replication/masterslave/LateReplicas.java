@@ -103,9 +103,8 @@ final class LateReplicas {
     }
 
     /**
-     * Returns whether the master must delay writing the first frame of its term. A master that
-     * hands over before it writes that frame does not have to be rebuilt from another replica
-     * afterwards.
+     * Returns whether the master must delay writing the first frame of its term. The delay leaves
+     * time for a hand-over, which after that write would require rebuilding this replica.
      */
     boolean delaysStart() {
         return isYielding() || (!uncompared.isEmpty() && nowNs() - electedNs < START_DELAY_NS);
@@ -144,8 +143,8 @@ final class LateReplicas {
     }
 
     private @Nullable Offer offer(Hello hello, Probe probe) {
-        // The replica's extra records do not justify a hand-over if they predate an unclean
-        // election (an earlier term generation), because that election discarded them deliberately.
+        // Do not offer a hand-over if the replica's extra records belong to an earlier term
+        // generation. An unclean election has deliberately discarded those records.
         if (hello.index() <= probe.index() || !term.hasSameGeneration(hello.indexTerm())) {
             return null;
         }

@@ -196,9 +196,9 @@ final class LocalLog {
             LogFrame frame = log.read(index);
             return frame != null ? frame.term() : index == 0 ? Term.NONE : null;
         } catch (StoreDamagedException e) {
-            // The frame is damaged, but its term may be cached. With the cached term, log matching
-            // can still succeed, so that a replica with an intact copy can follow this master and
-            // then take over.
+            // The frame is damaged, so use its cached term if there is one. Log matching can then
+            // still succeed, which lets a replica with an intact copy follow this master and later
+            // take over.
             if (index == beforeNewestTerm.index()) {
                 return beforeNewestTerm.term();
             }
@@ -207,8 +207,8 @@ final class LocalLog {
     }
 
     /**
-     * Returns the highest index, up to a limit, whose frame has at most the given term. A binary
-     * search works because terms never decrease.
+     * Returns the highest index at or below {@code limit} whose term is at most {@code term}. It
+     * uses a binary search, because terms never decrease along the log.
      */
     long lastIndexUpTo(long limit, Term term) {
         LogBounds bounds = log.bounds();

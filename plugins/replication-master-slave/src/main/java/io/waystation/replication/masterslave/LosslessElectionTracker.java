@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LosslessElectionTracker {
     /**
-     * The largest version difference between two consecutively observed decisions for which an
-     * election counts as lossless. With a larger gap, the missed decisions could have changed the
-     * strategy to {@code async} and back.
+     * The maximum version increase between two observed controller decisions. After a larger
+     * increase, the election does not count as lossless, because the missed decisions could have
+     * changed the strategy to {@code async} and back.
      */
     private static final long VERSION_STEP_MAX = 2;
 
@@ -53,8 +53,8 @@ final class LosslessElectionTracker {
     }
 
     /**
-     * Returns whether this log started the given term with everything that was acknowledged in the
-     * previous term.
+     * Returns whether, at the start of the given term, this log contained every record that was
+     * acknowledged in the previous term.
      */
     boolean isLossless(Term term) {
         return term.equals(losslessTerm);

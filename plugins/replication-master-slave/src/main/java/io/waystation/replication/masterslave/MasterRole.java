@@ -50,7 +50,7 @@ final class MasterRole implements Role {
     private final LateReplicas late;
     private final Map<NodeId, Follower> followers = new TreeMap<>();
 
-    /** The index of the last of the frames that start the term, or {@link #NOT_STARTED}. */
+    /** The index of the last frame written by {@link TermStart}, or {@link #NOT_STARTED}. */
     private long startIndex = NOT_STARTED;
 
     private WriteQuorum quorum;
@@ -141,14 +141,13 @@ final class MasterRole implements Role {
     /** Appends and replicates a record, or throws as {@link #checkWritable} does. */
     void propose(Term inTerm, BatchRecord record) {
         checkWritable(inTerm);
-        // The master may write only up to the log position that the controller has reserved for it.
-        // A record that only skips offsets holds no message, so it may exceed that limit; the
-        // controller then raises the limit.
+        // The master may write only up to the position limit that the controller has reserved for
+        // it. An offset gap record is exempt, because it contains no message. The controller raises
+        // the limit after such a record.
         if (record.endPosition() >= inSync.confirmed().reach().limit()
                 && !record.contains(EntryKind.HOLE)) {
-            // Report the reached position limit as a lost lease. The controller raises the limit
-            // well in advance, so a master normally reaches it only if the controller no longer
-            // recognizes that master.
+            // Report this as a lost lease. The controller raises the position limit well in
+            // advance, so normally only a deposed master reaches it.
             throw new WaystationException(Category.RETRY, noLeaseMessage());
         }
         long index = log.lastIndex() + 1;
@@ -502,9 +501,9 @@ final class MasterRole implements Role {
     }
 
     /**
-     * Returns whether an acknowledgement requires a valid lease. It does if no slave takes part in
-     * the acknowledgement, because nothing else would stop this master after another has been
-     * elected.
+     * Returns whether an acknowledgement requires a valid lease. This is the case when the master
+     * does not wait for any slave, because the lease is then the only way to fence a deposed
+     * master.
      */
     private boolean needsLease() {
         return acks.mode() == AckMode.MASTER_ONLY || isSoleReplica(inSync.requiredForCommit());

@@ -190,8 +190,9 @@ final class MasterSlaveReplica implements Replica {
             switchRole(null);
             return;
         }
-        // Read this replica's registration from each controller decision, because it can change. A
-        // delayed report from before this replica's last restart can force it to register again.
+        // Do not cache the registration, because it can change while this replica runs. The replica
+        // may have to register again if the controller receives a delayed report from its previous
+        // incarnation.
         long registration = latest.registration(context.node());
         SlaveRole next =
                 new SlaveRole(

@@ -12,25 +12,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages between a master and its slaves. The format is big-endian: int8 version (1), int8
- * kind, int64 term, int64 session id, then the fields of the kind. A slave starts a session with a
- * random id, and ends it by starting the next.
+ * The messages between a master and its slaves.
  *
- * <pre>
- * message  sender  meaning
- * INVITE   master  announces a new master
- * HELLO    slave   gives an index and its term, at first the end of the slave's log
- * PROBE    master  gives the master's term at or before that index
- *                  (HELLO and PROBE repeat until the terms match)
- * FOLLOW   slave   confirms the match; the slave has truncated later frames
- * OFFER    master  a PROBE from a master that has no later records
- * ACCEPT   slave   has those records and more, and requests a hand-over
- * REBUILD  master  has trimmed frames that the slave lacks; sent at any time
- * APPEND   master  carries the next frames, without a gap
- * ACK      slave   reports its durable index
- * </pre>
+ * <p>All values are big-endian. Each message starts with a header: the format version (int8,
+ * currently 1), the message type (int8), the term (int64) and the session id (int64). The
+ * type-specific fields follow. A slave starts a session with a random id. Starting a new session
+ * ends the previous one.
  *
- * <p>A slave of an earlier release drops an OFFER and repeats its HELLO until it gets a PROBE.
+ * <ol>
+ *   <li>A new master announces itself with an {@link Invite}.
+ *   <li>The slave sends a {@link Hello} with its last index and the term at that index.
+ *   <li>The master responds with a {@link Probe}, which contains its own term at that index or an
+ *       earlier one. Steps 2 and 3 repeat with lower indexes until the terms match.
+ *   <li>The slave truncates the frames after the matching index, and confirms with a {@link
+ *       Follow}.
+ *   <li>The master streams consecutive frames in {@link Append} messages. The slave reports its
+ *       durable index in {@link Ack} messages.
+ * </ol>
+ *
+ * <p>A master with no records after the probed index may send an {@link Offer} instead of a probe.
+ * If the slave has all of the master's records and additional ones, it requests a hand-over with an
+ * {@link Accept}. A slave running an earlier release ignores the offer, and repeats its hello until
+ * it receives a probe.
+ *
+ * <p>The master sends a {@link Rebuild} at any time if it has trimmed frames that the slave lacks.
  */
 sealed interface Message {
     byte VERSION = 1;
@@ -59,11 +64,11 @@ sealed interface Message {
             implements Message {}
 
     /**
-     * Reports the term of the master's frame at an index, which is at most the index of the {@link
-     * Hello}.
+     * The master's response to a {@link Hello}. It contains the master's term at an index that is
+     * no higher than the slave's proposed index.
      *
-     * @param isLossless whether the master has everything that was acknowledged in the term before
-     *     its own; an optional last byte, which earlier releases ignore
+     * @param isLossless whether the master has every record that was acknowledged in the previous
+     *     term. It is encoded as an optional trailing byte, which earlier releases ignore.
      */
     record Probe(Term term, long session, long index, Term indexTerm, boolean isLossless)
             implements Message {

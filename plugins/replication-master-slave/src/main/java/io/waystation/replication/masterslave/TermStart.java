@@ -65,8 +65,8 @@ final class TermStart {
 
     /**
      * Returns whether this is the first election after {@code waystation cluster recover}, and this
-     * log includes the term of the last known master. A recovery is detected from the group's
-     * strategy epoch, which then starts at index 0 but has a start term.
+     * log includes the term of the last known master. That command leaves a recognizable strategy
+     * epoch, whose start has index 0 and the term of that master.
      */
     private static boolean isCompleteAfterRecovery(Term last, GroupDecision election) {
         Era epoch = election.era();

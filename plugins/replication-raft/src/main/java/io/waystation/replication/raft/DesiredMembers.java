@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  */
 final class DesiredMembers {
     /**
-     * The number of consecutive identical membership updates from the controller that the Raft
-     * leader requires before it acts. A deposed controller leader can keep publishing stale updates
-     * for a second.
+     * The number of consecutive identical membership updates that the Raft leader must receive
+     * before it changes the membership. This filters out stale updates, which a deposed controller
+     * leader can keep publishing for a second.
      */
     private static final int STABLE_UPDATES_MIN = 4;
 

@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 
 /**
  * A message that replicas exchange outside Raft while one of them is not an active member of the
- * group. The format is big-endian: version (int8, 2), kind (int8), base term (int64), member number
- * (int32).
+ * group. It consists of four big-endian fields: the format version (int8, currently 2), the message
+ * type (int8), the base term (int64) and the member number (int32).
  *
- * @param baseTerm the base term of the sender's strategy epoch (the period since the group last
- *     changed its replication strategy); a different value identifies a different Raft group
+ * @param baseTerm identifies the sender's strategy epoch, which is the period since the group last
+ *     changed its replication strategy. Each strategy epoch is a separate Raft group.
  * @param number the sender's Raft member number, or 0 if the message type does not need it
  */
 record JoinMessage(Kind kind, Term baseTerm, int number) {

@@ -73,7 +73,7 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     private Set<NodeId> inSync = Set.of();
     private Set<NodeId> missing = Set.of();
 
-    // Raft's callbacks, which never run concurrently, write the next four fields.
+    // The next four fields are written by Raft's callbacks, which never run concurrently.
     private volatile long committed;
     private volatile Term term = Term.NONE;
     private volatile boolean isMaster;
@@ -214,8 +214,8 @@ final class RaftReplica implements Replica, RaftLogListener, SelfElectedReplica 
     }
 
     /**
-     * Updates whether this node may become a candidate. A drained node does so only if no other
-     * node has been elected in time.
+     * Updates whether this node may become a candidate. A drained node may do so only after the
+     * group has had no leader for {@link #DRAINED_CANDIDACY_DELAY_NS}.
      */
     private void updateElectability(RaftLog open) {
         long nowNs = context.environment().clock().monotonicNs();

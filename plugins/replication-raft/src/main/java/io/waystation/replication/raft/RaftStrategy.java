@@ -37,8 +37,8 @@ public final class RaftStrategy implements ReplicationStrategy {
     /**
      * Creates a replica.
      *
-     * @throws WaystationException {@code ERROR} if the log does not fsync, because a majority that
-     *     loses acknowledged records could elect a leader that never had them
+     * @throws WaystationException ({@code ERROR}) if fsync is disabled for the log. Without fsync,
+     *     a majority could lose acknowledged records and then elect a leader that lacks them.
      */
     @Override
     public Replica open(ReplicaContext context) {

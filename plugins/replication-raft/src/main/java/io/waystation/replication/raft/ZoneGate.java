@@ -21,13 +21,13 @@ import java.util.function.LongFunction;
  * Delays a leader's commit notifications, and with them the acknowledgements to producers, until
  * enough zones store the records. This is needed because a Raft majority can be in a single zone.
  *
- * <p>If the required zones are disconnected or lag for more than {@code inSyncLagMs}, commits are
- * no longer delayed until those zones catch up. If the zone policy is {@code refuse}, the sends in
- * flight are failed first, and new ones are refused.
+ * <p>If the required zones are disconnected or lag for more than {@code inSyncLagMs}, the gate is
+ * bypassed. It stays bypassed until those zones catch up. If the zone policy is {@code refuse},
+ * in-flight sends fail before the bypass starts, and new sends are refused.
  *
- * <p>Raft threads call {@link #committed} and {@link #setLeading}; the rest runs on the group's
- * executor. Raft is never queried under this object's lock, because it calls this class with its
- * own locks held.
+ * <p>Raft threads call {@link #committed} and {@link #setLeading}. All other methods run on the
+ * group's executor. To avoid deadlock, Raft is never queried under this object's lock, because Raft
+ * calls this class with its own locks held.
  */
 final class ZoneGate {
     /**
@@ -139,8 +139,8 @@ final class ZoneGate {
     }
 
     /**
-     * Records a change of leadership. Must be called before the broker is notified that it leads,
-     * and after it is notified that it no longer does.
+     * Records a change of leadership. When leadership is gained, this must be called before the
+     * broker is notified. When it is lost, this must be called after the broker is notified.
      */
     synchronized void setLeading(boolean leads) {
         epoch++;

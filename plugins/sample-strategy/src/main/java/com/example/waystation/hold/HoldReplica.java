@@ -36,8 +36,8 @@ final class HoldReplica implements Replica {
     }
 
     /**
-     * Makes this replica the master in a term that is higher than any in its log. That term is also
-     * higher than any that the replica has ever reported to the broker.
+     * Makes this replica the master in a new term. The term is higher than every term in its log,
+     * and therefore higher than every term previously reported to the broker.
      */
     @Override
     public void start() {

@@ -41,8 +41,8 @@ final class Deployment implements AutoCloseable {
                         System.err::println);
         first = cluster.plan().nodeNames().getFirst();
         if (layout != SiteLayout.ONE) {
-            // Healing the site links creates their TCP relays as a side effect. The relays must
-            // exist before the nodes start.
+            // Call heal() only for its side effect: it creates the TCP relays between the sites,
+            // which must exist before the nodes start.
             cluster.sites().heal();
         }
     }

@@ -20,8 +20,9 @@ import javax.jms.JMSException;
 import javax.jms.Queue;
 
 /**
- * Keeps a send and a consume-and-produce commit in flight while the master is killed. A kill at a
- * random time would rarely hit the window in which they could be lost or duplicated.
+ * Keeps a send and the commit of a consume-and-produce transaction in flight while the master is
+ * killed. Killing the master at a random time would rarely hit the window in which these writes
+ * could be lost or duplicated.
  */
 final class InterruptedWrites implements AutoCloseable {
     private static final long WAIT_MS = TestCluster.TIMEOUT.toMillis();

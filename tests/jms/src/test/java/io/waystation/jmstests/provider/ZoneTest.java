@@ -13,7 +13,10 @@ import javax.jms.Connection;
 import javax.jms.JMSException;
 import javax.jms.MessageConsumer;
 
-/** Tests that consumers in the master's zone, which is "default" here, receive messages first. */
+/**
+ * Tests that consumers in the master's zone have priority over remote consumers. The master's zone
+ * is named "default".
+ */
 class ZoneTest extends JmsFixture {
     @Test
     void localConsumerTakesPrecedenceOverEarlierRemoteConsumer() throws Exception {

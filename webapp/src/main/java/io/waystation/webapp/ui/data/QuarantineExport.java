@@ -15,8 +15,8 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Downloads the messages that were truncated from the end of a log and quarantined, in the format
- * of {@code quarantine export}.
+ * Streams the messages of a quarantined log tail as a download, in the same format as {@code
+ * waystation quarantine export}.
  */
 final class QuarantineExport implements DownloadHandler {
 

@@ -22,7 +22,7 @@ final class MessageExport implements DownloadHandler {
     /**
      * Creates a download handler.
      *
-     * @param source a function that passes each message to export to the consumer that it is given
+     * @param source supplies the messages to export by invoking a callback for each one
      */
     MessageExport(Consumer<Consumer<FoundMessage>> source) {
         this.source = source;

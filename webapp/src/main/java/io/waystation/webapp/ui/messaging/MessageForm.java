@@ -54,8 +54,8 @@ final class MessageForm {
         body.setLabel(view.getTranslation("messages.body"));
         body.setMaxHeight("12rem");
         body.setValue(original);
-        // Store the body text as the field returns it, so that a later comparison finds no change
-        // unless the user has edited it.
+        // Read the text back from the field, so that any normalization by the field is not mistaken
+        // for a user edit.
         this.original = body.getValue();
     }
 

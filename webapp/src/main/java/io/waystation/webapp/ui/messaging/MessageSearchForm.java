@@ -140,8 +140,8 @@ final class MessageSearchForm extends Div {
     }
 
     /**
-     * Switches to a newest-first scan and clears the offset and end time, which would hide newly
-     * arriving messages.
+     * Switches to a newest-first scan. Also clears the offset and end time filters, because they
+     * would hide new messages.
      */
     void followNewest() {
         mode.setValue(Mode.NEWEST);

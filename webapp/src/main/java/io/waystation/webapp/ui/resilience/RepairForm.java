@@ -13,10 +13,7 @@ import io.waystation.management.resilience.Resilience;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
-/**
- * The dialog that previews and applies the repair of the problems that the resilience check has
- * found.
- */
+/** A dialog that previews and applies fixes for the findings of the resilience check. */
 final class RepairForm {
     /**
      * Maximum number of requests that one cluster repair sends. Each takes up to 20 seconds, so

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A diagram of both sites with their zones and nodes. It shows each group's replication direction
- * and lag between them.
+ * A diagram of both sites with their zones and nodes, and each broker group's replication direction
+ * and lag.
  */
 final class SitesPicture extends Div {
     private static final long serialVersionUID = 1;

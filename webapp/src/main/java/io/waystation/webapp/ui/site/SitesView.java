@@ -105,9 +105,8 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     }
 
     /**
-     * Asks for confirmation and then fails the broker group over to the mirror site. If the mirror
-     * site has no master of the group but the primary site has one, the primary site is the
-     * failover target instead.
+     * Asks for confirmation and then fails the broker group over. The target is the mirror site,
+     * unless only the primary site has a master for the group.
      */
     private void failOver(Sites.Link link) {
         Sites sites = operator().sites();

@@ -27,8 +27,8 @@ final class PlanDialog {
     private final Div preview = new Div();
 
     /**
-     * The calls that preview and apply a topology change, bound to the values that the form's
-     * fields had at one time.
+     * The preview and apply operations of a topology change, bound to a snapshot of the form's
+     * values.
      */
     record Request(Supplier<TopologyPlan> preview, Runnable apply) {}
 

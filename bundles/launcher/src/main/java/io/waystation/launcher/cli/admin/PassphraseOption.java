@@ -37,9 +37,8 @@ final class PassphraseOption {
     }
 
     /**
-     * Reads the users and settings that a backup contains. Returns empty if it has none, which is
-     * the case for backups of a single broker group and for backups written by Waystation's first
-     * release.
+     * Reads the users and settings from a backup, or returns empty if it has none. Backups of a
+     * single broker group and backups from Waystation's first release have none.
      */
     Optional<BackupSettings> read(Path directory) {
         Path settings = directory.resolve(BackupSettings.IN_BACKUP);

@@ -43,8 +43,8 @@ public final class ReceiveCommand extends ClusterCommand {
     private static final long ROUND_MS = 400;
 
     /**
-     * How long to wait for the message listener when the consumer is closed. The listener blocks if
-     * it receives more messages than {@code --count}.
+     * The timeout for closing the consumer. Closing waits for the message listener, which blocks on
+     * any message beyond {@code --count}.
      */
     private static final int CLOSE_TIMEOUT_MS = 200;
 
