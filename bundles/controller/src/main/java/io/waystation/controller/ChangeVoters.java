@@ -10,9 +10,9 @@ import java.util.TreeMap;
  * A command that adds or removes one controller voter. Like {@link GroupCommand.Reaffirm}, it
  * invalidates the voters' pending agreements to hold master elections.
  *
- * <p>No master lease may still depend on an earlier voter set when the leader proposes this
- * command. The leader must therefore first confirm that a majority of the current voters has been
- * using the current set for longer than the duration of a lease promise.
+ * <p>All master leases granted by an earlier voter set must have expired before the leader proposes
+ * this command. The leader therefore first confirms that a majority of the voters has been using
+ * the current set for longer than the duration of a lease promise.
  *
  * @param expectedVersion the version of the voter set to replace
  * @param members the new voters, as in {@link VoterSet}

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
  * The controller's state of one broker group. Immutable.
  *
  * @param members the nodes that host a replica, preferred master first
- * @param version increases with every change of which replicas are notified
+ * @param version increases with every change that must be sent to the replicas
  * @param term the term of the last election
  * @param master the replica elected in that term; null if there is none or it has restarted since
  * @param inSync the in-sync set; each member has every committed entry, provided that its data is
  *     {@linkplain Registration#isComplete complete}
- * @param leftInDoubt the replicas that left the in-sync set since it was last decided, because
- *     their registration showed possible data loss
+ * @param leftInDoubt the replicas that were removed from the in-sync set because they registered
+ *     with possible data loss. Cleared when a new in-sync set is decided
  * @param registrations the last registration of each member that has registered
  * @param uncleanCandidate the replica that an operator has permitted to win one unclean election,
  *     or null
@@ -129,8 +129,8 @@ public record GroupRecord(
 
     /**
      * Returns the members listed in the configuration document, or the current members if it lists
-     * none. The node settings are used only to create a group, because nodes that join later have
-     * different settings.
+     * none. The member list in the node settings applies only when the group is created, because it
+     * can differ on nodes that join later.
      */
     public List<NodeId> desiredMembers() {
         List<NodeId> configured = Configuration.nodes(options, Configuration.MEMBERS);

@@ -230,9 +230,10 @@ final class GroupRules {
     }
 
     /**
-     * Creates the next strategy epoch. All registered replicas become its initial members if a
-     * majority of them has the whole log. Otherwise only the replicas that have the whole log do,
-     * because a majority of the initial members determines the log's content.
+     * Creates the next strategy epoch. A majority of its initial members determines the log's
+     * content, so that majority must have the whole log. All registered replicas become initial
+     * members if this condition holds for them. Otherwise only the replicas with the whole log are
+     * included.
      */
     private static Era nextEpoch(GroupRecord group, NextEra next, Set<NodeId> holders) {
         Term last = later(next.term(), group.term());

@@ -27,10 +27,10 @@ public final class PositionLimits {
     private PositionLimits() {}
 
     /**
-     * Returns the positions to reserve for a newly elected master.
+     * Returns the range of log positions to reserve for a newly elected master.
      *
      * @param longest the end position of the longest known log
-     * @param isLossy whether other replicas may have had more entries
+     * @param isLossy whether the election may lose entries that only other replicas had
      */
     static Reach forNewMaster(Reach before, long longest, boolean isLossy) {
         boolean isKnown = before.limit() != Reach.ANY.limit();

@@ -10,10 +10,11 @@ import io.waystation.spi.mastership.ReplicaReport;
  *
  * @param number the group version at which the replica registered
  * @param incarnation identifies this start of the replica
- * @param report the data identity and log end that the replica reported at this start
- * @param trustedIdentity the last seen identity of the data that was in sync; the reported identity
- *     if the replica is not in sync
- * @param mayLackTail whether that data may have lost its most recent log entries
+ * @param report the identity of the replica's data directory and its log end, as reported at this
+ *     start
+ * @param trustedIdentity the last reported identity of the data directory with which the replica
+ *     was in sync. For a replica that is not in sync, this is the identity in {@code report}
+ * @param mayLackTail whether that data directory may have lost its most recent log entries
  */
 public record Registration(
         long number,

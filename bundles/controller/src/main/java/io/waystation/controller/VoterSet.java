@@ -14,8 +14,9 @@ import java.util.TreeMap;
  * so their majorities always intersect. Immutable.
  *
  * @param version increases with each change; 0 before the first set
- * @param members each node's member number in the controller's Raft group. A node that has lost its
- *     disk has also lost the record of its promises, so it rejoins under a new number
+ * @param members maps each node to its member number in the controller's Raft group. A node that
+ *     has lost its disk rejoins under a new number, because it no longer knows which lease promises
+ *     and election agreements it has made
  */
 public record VoterSet(long version, Map<NodeId, Integer> members) {
     /**

@@ -60,8 +60,10 @@ import java.util.function.Consumer;
 /**
  * Runs one broker group on one node. The engine validates commands against the applied state and
  * the {@link Overlay}, writes their effects to the log through the replica, and applies committed
- * records. Only the group's executor changes state; the public methods are thread-safe. This class
- * assembles the features; code that uses one takes that feature's interface, not the engine.
+ * records. Only the group's executor changes state; the public methods are thread-safe.
+ *
+ * <p>This class wires the group's features together. Callers should depend on the interface of the
+ * feature that they use, not on the engine.
  *
  * <p>The engine owns neither the store nor the executor. Their creator closes them after {@link
  * #stop}.

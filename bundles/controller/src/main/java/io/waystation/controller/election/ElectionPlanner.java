@@ -92,9 +92,12 @@ public final class ElectionPlanner {
     }
 
     /**
-     * Returns the electable replica with the longest log, or null if there is none. Ties go to the
-     * preferred member. If the in-sync set is not settled, the longest log wins once the whole set
-     * has returned. A permitted unclean candidate is chosen only as a last resort.
+     * Returns the electable replica with the longest log, or null if there is none. Ties are broken
+     * by the order of the group's members.
+     *
+     * <p>If the group's phase is not {@code SETTLED}, the in-sync replica with the longest log is
+     * chosen once the whole in-sync set has registered again and is reachable. A candidate that an
+     * operator has permitted for an unclean election is chosen only as a last resort.
      */
     public static @Nullable NodeId candidate(GroupRecord group, Map<NodeId, LogEnd> ends) {
         NodeId cleanCandidate =

@@ -39,8 +39,9 @@ import java.util.stream.Stream;
 public final class RecoveryWait {
     /**
      * The maximum delay of an election, as a multiple of the configured wait for missing replicas.
-     * This longer delay applies if a majority of the voters cannot be formed without a node whose
-     * replica has not reported yet.
+     * A voter whose own replica has not reported yet does not count towards the election's
+     * majority. If no majority exists without such voters, the election is delayed up to this
+     * maximum.
      */
     static final int OPENING_FACTOR = 10;
 

@@ -99,8 +99,8 @@ public final class MetadataLoader implements MetadataSource, AutoCloseable {
     }
 
     /**
-     * Fetches the controller's state, and blocks until the latest snapshot is the response to a
-     * request that was sent after this call began.
+     * Fetches the controller's state, and blocks until the latest snapshot is fresh. A snapshot is
+     * fresh if its request was sent after this call began.
      */
     void fetchNow() {
         long first = latest.nextRequest();

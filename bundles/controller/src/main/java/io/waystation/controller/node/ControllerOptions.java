@@ -24,8 +24,8 @@ record ControllerOptions(NodeId self, VoterOptions voters, Path directory) {
      * Parses and validates the node's settings.
      *
      * @param nodes all cluster nodes, each as {@code id@host:port}
-     * @param voters the ids of the initial voters; if empty, the largest odd number of nodes, up to
-     *     five, from the start of {@code nodes}
+     * @param voters the ids of the initial voters. If empty, the first one, three or five entries
+     *     of {@code nodes} are used, as many as are available
      * @param groups the initial groups, each as {@code name@node+node}
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if the settings are
      *     inconsistent

@@ -12,8 +12,9 @@ import java.util.Map;
 
 /**
  * Reports a problem in {@code waystation status} while this node gets no response from a controller
- * leader. That includes the time from startup to the first response. An ordinary leader election is
- * not reported, because it takes less time than the timeout of a poll. Thread-safe.
+ * leader. The problem is also reported from startup until the first response. An ordinary leader
+ * election does not trigger it, because the election ends before the state request times out.
+ * Thread-safe.
  */
 final class LeaderWatch implements MetadataListener, AutoCloseable {
     private static final String PROBLEM =

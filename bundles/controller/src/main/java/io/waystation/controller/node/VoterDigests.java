@@ -28,9 +28,10 @@ final class VoterDigests implements ChannelListener, AutoCloseable {
     private static final String CHANNEL = "voter-digests";
 
     /**
-     * The number of consecutive comparisons for which a follower's applied index may exceed that of
-     * a majority. After that, the follower counts as diverged. It has presumably applied commands
-     * that the cluster has lost, and it would skip the new commands at the same log indexes.
+     * The number of consecutive comparisons after which a follower counts as diverged if its
+     * applied index is still ahead of a majority of the voters. Such a follower has presumably
+     * applied commands that the cluster has lost, and would skip the new commands at the same log
+     * indexes.
      */
     private static final int TIMES_AHEAD_MAX = 20;
 
@@ -41,10 +42,12 @@ final class VoterDigests implements ChannelListener, AutoCloseable {
     private Digest own = new Digest(0, 0, 0);
 
     /**
-     * The digest message. Its encoding is big-endian: the version (int8, 1), then the fields
-     * (int64). A release that encodes the state differently must use another version.
+     * The message that carries a voter's state digest. It is encoded as an int8 format version (1),
+     * followed by each component as a big-endian int64. A release that encodes the controller state
+     * differently must use another format version.
      *
-     * @param recovery see {@link VoterSet#recovery}; each recovery starts a new log
+     * @param recovery the {@linkplain VoterSet#recovery recovery id}, which identifies the Raft
+     *     log, because each recovery starts a new one
      * @param index the index of the last applied command
      */
     record Digest(long recovery, long index, long checksum) {

@@ -52,9 +52,9 @@ final class VoterLifecycle implements AutoCloseable {
     private static final long ANNOUNCE_INTERVAL_NS = 200_000_000;
 
     /**
-     * The number of consecutive membership requests from the leader that must exclude this node
-     * before its voter stops. One is not enough, because a deposed leader may keep sending requests
-     * for a second.
+     * The voter stops after this many consecutive membership requests have reported that this node
+     * is not a member. One request is not enough, because a deposed leader may keep sending
+     * requests for a second.
      */
     private static final int EXCLUSIONS_MIN = 4;
 

@@ -63,9 +63,9 @@ final class GroupMembers {
 
     /**
      * Returns a command that stores the current desired members in the configuration document.
-     * Without that entry, the desired members default to the actual ones. A replica that rejoins
-     * under a new member id is temporarily not an actual member, so it would be removed
-     * permanently.
+     * Without that entry, the desired members default to the actual ones. A replica that leaves the
+     * group temporarily, to rejoin under a new member id, would then drop out of the desired
+     * members and never be added back.
      */
     private ReplaceConfiguration pinDesiredMembers(GroupRecord group, Configuration configuration) {
         Map<String, String> values = new HashMap<>(configuration.values());

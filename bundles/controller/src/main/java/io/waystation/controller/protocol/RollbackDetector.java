@@ -22,8 +22,8 @@ import java.util.Set;
  */
 final class RollbackDetector {
     /**
-     * How long a replica must report a later decision than the leader has before the leader treats
-     * this as a rollback. A brief lead is normal, because a replica can receive a decision from
+     * How long a replica must stay ahead of the leader's stored decision before the leader assumes
+     * a rollback. Being ahead briefly is normal, because a replica can receive a decision from
      * another voter just before the leader applies it.
      */
     private static final long GRACE_PERIOD_NS = 1_000_000_000;

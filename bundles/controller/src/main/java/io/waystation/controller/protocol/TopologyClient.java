@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Submits a topology change until it is in effect, and validates it again after each concurrent
- * change.
+ * Submits topology changes to the controller, retrying until they take effect. A change is
+ * validated again after each concurrent change.
  */
 final class TopologyClient implements TopologyAdmin {
     private static final int ATTEMPTS_MAX = 10;

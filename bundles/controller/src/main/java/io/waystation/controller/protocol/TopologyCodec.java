@@ -42,16 +42,16 @@ public final class TopologyCodec {
     /**
      * Decodes a stored topology.
      *
-     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or of a
-     *     newer release
+     * @throws io.waystation.spi.WaystationException ({@code ERROR}) if it is malformed or was
+     *     written in the format of a newer release
      */
     public static Topology decode(ByteBuffer bytes) {
         return Decoder.decodeFully(bytes, TopologyCodec::topology);
     }
 
     /**
-     * Appends the topology to a snapshot or message. An empty topology adds no bytes, as feature
-     * level 1 requires.
+     * Appends the topology to a snapshot or message. Nothing is written for an empty topology,
+     * which keeps the encoding compatible with feature level 1.
      */
     static void writeTrailer(Encoder out, Topology topology) {
         if (!topology.isEmpty()) {

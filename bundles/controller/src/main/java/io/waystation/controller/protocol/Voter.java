@@ -243,8 +243,8 @@ public final class Voter {
         }
         boolean isReplicaBehind = group.version() > heartbeat.version();
         if (group.strategyEpoch().isSelfElected()) {
-            // Only send the latest decision. A replica that still sends heartbeats has not been
-            // notified that its group is now self-electing.
+            // Send the latest decision, but confirm no lease. The replica still sends heartbeats,
+            // so it has not been notified yet that its group is now self-electing.
             return isReplicaBehind
                     ? new ReplicaResponse(
                             group.group(), heartbeat.incarnation(), null, group.decision())

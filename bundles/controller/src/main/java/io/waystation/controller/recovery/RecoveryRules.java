@@ -142,9 +142,10 @@ public record RecoveryRules(
     }
 
     /**
-     * Creates the group's next strategy epoch. The epoch's start has a term but no log index, so a
-     * replica that returns later quarantines every entry that it truncates. The epoch's first
-     * master keeps its entire log if that log ends in the start's term or a later one.
+     * Creates the group's next strategy epoch. Its start point has the last master's term and log
+     * index 0, so a replica that returns later quarantines every entry that it truncates. The
+     * epoch's first master keeps its entire log if that log ends in the last master's term or a
+     * later one.
      */
     private Era nextEpoch(GroupRecord group) {
         Term last =
@@ -160,8 +161,8 @@ public record RecoveryRules(
     }
 
     /**
-     * Returns the term of the last known master. A log that ends in this term or later contains no
-     * entry that a known master has replaced.
+     * Returns the term of the last known master. If a log ends in this term or a later one, no
+     * known master has overwritten any of its entries.
      */
     private Term termOfLastMaster(GroupRecord group) {
         return wasInSync(group) && logs.containsKey(group.group())

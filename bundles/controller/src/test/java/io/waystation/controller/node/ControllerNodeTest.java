@@ -355,7 +355,8 @@ class ControllerNodeTest {
                 () -> "the leader has three replicas in sync");
         ControllerState before = nodes.view().state();
         ControllerState after = restartAll();
-        // On a slow machine, an election may have taken place between the first kill and the last.
+        // The version may have increased, because a slow machine can run an election while the
+        // nodes are being stopped one by one.
         assertTrue(group(after).version() >= group(before).version(), () -> before + " " + after);
         assertEquals(group(before).inSync(), group(after).inSync());
         assertEquals(Map.of("account.a", "x"), after.keyValues().values());

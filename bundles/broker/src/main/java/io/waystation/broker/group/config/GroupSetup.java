@@ -164,8 +164,8 @@ public record GroupSetup(
      * @param intervalMs the delay between two checks
      * @param checksMax the maximum number of checks, after which the message moves to {@link
      *     Names#DISCARDED_HALF_TOPIC}
-     * @param ageMsMax the age after which a half message moves to that topic even if no producer
-     *     could be checked
+     * @param ageMsMax the age after which a half message moves to that topic, even if no producer
+     *     was connected to receive the checks
      */
     public record Transactions(long timeoutMs, long intervalMs, int checksMax, long ageMsMax) {}
 }

@@ -7,26 +7,62 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes and decodes the bodies of the broker's log entries; part of the disk format. Settings
- * have the same encoding in the state table.
+ * Encodes and decodes the bodies of the broker's log entries. The layouts are part of the disk
+ * format. The state table stores topic and consumer group settings in the same encoding.
+ *
+ * <p>Below, {@code text} is an int16 length followed by that many UTF-8 bytes. Due times are in
+ * milliseconds since 1970. See {@link PopCodec} for the POP entries, and {@link PendingMessage} for
+ * {@code TIMER} and {@code HALF}.
  *
  * <pre>
- * TOPIC           int8 version, int8 flags (1 deleted, 2 ordered), int32 number, read queues, write
- *                 queues, permissions, system flag, text name
- * CONSUMER_GROUP  int8 version, int8 flags (1 deleted, 2 enabled, 4 from min, 8 may broadcast,
- *                 16 orderly, 32 notifies changes), int32 retry queues, retries max, consume
- *                 timeout, system flag, text name
- * CONSUMER_OFFSETS  once or more: text group, int32 n, n times int64 queue, int64 offset (-1 none)
- * OFFSET_RESET    text group, then once or more: int64 queue, int64 offset (-1 adopted)
- * QUEUE_LOCK      text group, text owner (empty: unlocked), int32 n, n times int64 queue
- * TRIM            int64 position
- * STRATEGY        int64 ending epoch, int8 1 if the next strategy is self-electing, text its name
- * POP_...         see {@link PopCodec}
- * TIMER, HALF     see {@link PendingMessage}
- * TIMER_END, HALF_END  int64 due, int64 position of the TIMER or HALF
- * HALF_CHECK      int64 due, int64 position of the HALF, int64 new due, int64 checks so far,
- *                 int32 length of the HALF's body
- * text            int16 length, UTF-8
+ * TOPIC
+ *   int8   format version
+ *   int8   flags: 1 = deleted, 2 = ordered
+ *   int32  topic number
+ *   int32  number of read queues
+ *   int32  number of write queues
+ *   int32  permissions
+ *   int32  system flag
+ *   text   topic name
+ * CONSUMER_GROUP
+ *   int8   format version
+ *   int8   flags: 1 = deleted, 2 = enabled, 4 = consume from the minimum offset,
+ *          8 = broadcasting allowed, 16 = orderly, 32 = notify of membership changes
+ *   int32  number of retry queues
+ *   int32  maximum number of retries
+ *   int32  consume timeout in minutes
+ *   int32  system flag
+ *   text   consumer group name
+ * CONSUMER_OFFSETS (repeated for each consumer group)
+ *   text   consumer group name
+ *   int32  number of queues, each with:
+ *     int64  queue identifier
+ *     int64  offset, or -1 to delete the offset
+ * OFFSET_RESET
+ *   text   consumer group name
+ *   repeated to the end of the entry, at least once:
+ *     int64  queue identifier
+ *     int64  new offset, or -1 once the consumers have switched to it
+ * QUEUE_LOCK
+ *   text   consumer group name
+ *   text   lock owner, or empty to release the locks
+ *   int32  number of queues, each with:
+ *     int64  queue identifier
+ * TRIM
+ *   int64  position before which the log is deleted
+ * STRATEGY
+ *   int64  term that identifies the strategy epoch being ended
+ *   int8   1 if the next strategy elects its own master, otherwise 0
+ *   text   name of the next strategy
+ * TIMER_END, HALF_END
+ *   int64  due time
+ *   int64  position of the TIMER or HALF entry
+ * HALF_CHECK
+ *   int64  previous due time
+ *   int64  position of the HALF entry
+ *   int64  new due time
+ *   int64  number of transaction checks so far
+ *   int32  body length of the HALF entry
  * </pre>
  */
 public final class EntryCodec {

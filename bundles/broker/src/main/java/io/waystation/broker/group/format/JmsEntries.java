@@ -10,13 +10,18 @@ import java.nio.ByteBuffer;
 
 /**
  * Encodes and decodes the JMS log entries. They record the master's decisions as puts and deletes
- * in the state table, so applying them needs neither message selectors nor a clock. The layout is
- * part of the disk format:
+ * in the state table, so applying them needs neither message selectors nor a clock. The layouts are
+ * part of the disk format.
+ *
+ * <p>A {@code JMS_PAYLOAD} entry holds a JMS message or a chunk of one, and is addressed by its log
+ * position. A {@code JMS_STATE} entry repeats the following fields for each change:
  *
  * <pre>
- * JMS_PAYLOAD  an envelope or a chunk, addressed by the entry's position
- * JMS_STATE    repeated: int8 operation (0 delete, 1 put, 2 put of an absent key), int16 key length,
- *              key, and for a put int32 value length, value
+ * int8   operation: 0 = delete, 1 = put, 2 = put of a key that does not exist yet
+ * int16  key length
+ * bytes  key
+ * int32  value length (omitted for a delete)
+ * bytes  value (omitted for a delete)
  * </pre>
  */
 public final class JmsEntries {

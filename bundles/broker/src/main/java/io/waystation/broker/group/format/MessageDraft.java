@@ -151,9 +151,9 @@ public final class MessageDraft {
      * The transaction attributes of a half message.
      *
      * @param producerGroup the producer group that receives the transaction checks
-     * @param immunityMs the delay before the first check, after which only a check response can
-     *     commit the transaction; {@link #NO_IMMUNITY} to use the broker group's transaction
-     *     timeout
+     * @param immunityMs RocketMQ's check immunity time, which is the delay before the first
+     *     transaction check. Once it has elapsed, only a check response can commit the transaction.
+     *     {@link #NO_IMMUNITY} selects the broker group's transaction timeout
      */
     public record Half(String producerGroup, long immunityMs) {
         public static final long NO_IMMUNITY = -1;

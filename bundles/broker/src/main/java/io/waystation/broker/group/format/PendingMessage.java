@@ -10,10 +10,11 @@ import java.nio.charset.StandardCharsets;
  * message. Not thread-safe. The layout is part of the disk format:
  *
  * <pre>
- *  0 int64  due time of the delivery or of the first transaction check, in ms since 1970
- *  8 int64  immunity in ms; -1 if there is none, and always in a TIMER
- * 16 text   producer group of a HALF; empty in a TIMER
- * ...       the message for its topic and queue, laid out as in {@link MessageEntry}; offset 0
+ * int64  time of the delivery or of the first transaction check, in ms since 1970
+ * int64  transaction check immunity time in ms; -1 if not set, as in every TIMER entry
+ * text   producer group (int16 length, then UTF-8); empty in a TIMER entry
+ * bytes  the message, in the layout of {@link MessageEntry}, with its destination topic and
+ *        queue and a queue offset of 0
  * </pre>
  */
 public final class PendingMessage {

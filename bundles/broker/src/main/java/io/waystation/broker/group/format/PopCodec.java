@@ -4,16 +4,38 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Encodes and decodes the bodies of POP entries; part of the disk format.
+ * Encodes and decodes the bodies of POP entries. The layouts are part of the disk format. Below,
+ * {@code text} is an int16 length followed by that many UTF-8 bytes.
  *
  * <pre>
- * POP_DELIVERY   text group, int64 pop time, int64 invisible ms, int8 flags (1 ordered), int32 n,
- *                n times: int64 queue, int64 next offset, int32 m, m times int64 first offset,
- *                int32 count
- * POP_SETTLED    text group, int32 n, n times int64 queue, int64 offset
- * POP_INVISIBLE  text group, int64 queue, int64 offset, int64 pop time, int64 invisible ms,
- *                int8 1 when the next delivery does not count as an attempt
- * REQUEST_MODE   text group, text topic, int8 mode (0 pull, 1 POP), int32 shared queues
+ * POP_DELIVERY
+ *   text   consumer group name
+ *   int64  POP time in milliseconds since 1970
+ *   int64  invisible time in milliseconds
+ *   int8   flags: 1 = ordered
+ *   int32  number of queues, each with:
+ *     int64  queue identifier
+ *     int64  next offset to deliver
+ *     int32  number of ranges of delivered offsets, each with:
+ *       int64  first offset
+ *       int32  number of consecutive offsets
+ * POP_SETTLED
+ *   text   consumer group name
+ *   int32  number of settled deliveries, each with:
+ *     int64  queue identifier
+ *     int64  offset
+ * POP_INVISIBLE
+ *   text   consumer group name
+ *   int64  queue identifier
+ *   int64  offset
+ *   int64  new POP time in milliseconds since 1970
+ *   int64  new invisible time in milliseconds
+ *   int8   1 if the next delivery does not count as an attempt, otherwise 0
+ * REQUEST_MODE
+ *   text   consumer group name
+ *   text   topic name
+ *   int8   mode: 0 = pull, 1 = POP
+ *   int32  see {@link RequestMode#sharedQueues}
  * </pre>
  */
 public final class PopCodec {

@@ -30,8 +30,8 @@ public final class RecordMessages {
     private long start = Long.MAX_VALUE;
 
     /**
-     * Creates a reader for the tail of a log. It assumes that the broker group still has all
-     * records before that tail.
+     * Creates a reader for the tail of a log. The reader assumes that the broker group's current
+     * log contains all records that precede the tail.
      */
     public RecordMessages() {
         this(false);
@@ -42,8 +42,8 @@ public final class RecordMessages {
     }
 
     /**
-     * Creates a reader for the entire log of a store that is no longer in use. Unlike the
-     * constructor, it does not assume that the broker group still has any of that log's records.
+     * Creates a reader for the entire log of a store that is no longer in use. The broker group's
+     * current log is not assumed to contain any of these records.
      */
     public static RecordMessages ofWholeLog() {
         return new RecordMessages(true);
@@ -117,10 +117,9 @@ public final class RecordMessages {
                 case EntryKind.TIMER_END -> {
                     if (isDelivery(record, entries, isAfterMessage)) {
                         KeptMessage last = messages.removeLast();
-                        // Allow this delivered scheduled message to be republished only if it is
-                        // the only copy. Otherwise the original TIMER entry also contains the
-                        // message, and that entry is either read from this log too or already on
-                        // the new master.
+                        // A delivered scheduled message may be republished only if no other copy
+                        // exists. Its TIMER entry is such a copy if that entry is among the records
+                        // being read or is on the new master.
                         boolean isOnlyCopy = isEntireLog && endedPosition(entries) < start;
                         messages.add(
                                 new KeptMessage(

@@ -12,12 +12,16 @@ import org.slf4j.LoggerFactory;
 import java.nio.ByteBuffer;
 
 /**
- * The retention state that survives restarts and failovers. It is the body of a {@code RETENTION}
- * log entry and the value of state key {@code K}: four int64 in the order of the components.
+ * The retention state that survives restarts and failovers. It is stored as the body of a {@code
+ * RETENTION} log entry and under the state table key {@code K}. Each component is encoded as an
+ * int64, in declaration order.
  *
- * @param wallMs the master's wall clock at the checkpoint; unlike a store time, it can decrease
- * @param pauseLeftMs running time for which age retention stays paused; 0 if it is not paused
- * @param gapMs the clock jump or downtime that caused the pause; negative for a jump back
+ * @param wallMs the master's wall clock time at the checkpoint; unlike a store time, it can
+ *     decrease
+ * @param pauseLeftMs the remaining pause of age-based retention, not counting downtime; 0 if it is
+ *     not paused
+ * @param gapMs the length of the clock jump or downtime that caused the pause; negative if the
+ *     clock jumped back
  * @param unreadDeleted the total number of unread messages that the group has deleted
  */
 public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, long unreadDeleted) {

@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 
 /**
- * The keys of the group's state table; part of the disk format. The first byte of a key is a letter
- * that identifies its type. In the layouts below, 0 and 1 are single bytes.
+ * The keys of the group's state table; part of the disk format. Each key starts with a one-letter
+ * prefix that identifies its type. The constants describe the rest of the key and the value. A
+ * literal 0 or 1 in a key stands for one byte with that value.
  */
 // The public key arrays are never modified. Defensive copies would cost an allocation for every
 // applied record.
@@ -63,21 +64,22 @@ public final class StateKeys {
     public static final byte HALF = 'h';
 
     /**
-     * Prefix of pending messages by position, with two kinds of rows:
+     * Prefix of the rows that look up a scheduled or half message by its log position. The next
+     * byte selects one of two row types:
      *
      * <ul>
-     *   <li>Index. Key: 0, int64 position. Value: the prefix {@link #TIMER} or {@link #HALF}, int64
-     *       due time, int32 body length.
-     *   <li>Copy from the trimmed log. Key: 1, int64 position. Value: the entry body, or empty if
-     *       it was damaged.
+     *   <li>An index row locates the message in the index by due time. Key: 0, int64 position.
+     *       Value: the prefix {@link #TIMER} or {@link #HALF}, int64 due time, int32 body length.
+     *   <li>A copy row preserves the message after its log entry is trimmed. Key: 1, int64
+     *       position. Value: the entry body, or empty if the entry was damaged.
      * </ul>
      */
     public static final byte RETAINED = 'r';
 
     /**
-     * Key of the summary of the scheduled and half messages that were copied to the state table
-     * before the log was trimmed. Value: int64 log position up to which they have been copied,
-     * int64 total size of the copies.
+     * Key of the row that tracks the copying of scheduled and half messages to the state table,
+     * which precedes a log trim. Value: int64 log position up to which messages have been copied,
+     * int64 total size of the copies in bytes.
      */
     public static final byte[] RETAINED_SUMMARY = {'r', 2};
 

@@ -116,12 +116,13 @@ public final class JmsLog {
     }
 
     /**
-     * Appends changes to rows of the state table. They take effect atomically.
+     * Appends a set of state table changes, which take effect atomically.
      *
      * @param export messages to write in the same record, or null
      * @param isValid returns whether the changes still apply; if not, nothing is appended and the
-     *     completion is not called. It is checked after the batch is opened, because opening may
-     *     fail the previous batch, and the changes may depend on that batch
+     *     completion is not called. It is evaluated after a batch is opened, because opening one
+     *     can propose the previous batch. If that proposal fails, changes that depend on it are
+     *     invalid
      */
     public void appendChanges(
             StateChanges changes,

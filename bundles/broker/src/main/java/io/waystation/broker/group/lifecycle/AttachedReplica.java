@@ -188,7 +188,7 @@ final class AttachedReplica implements AutoCloseable {
     }
 
     /**
-     * Handles the master's demand that this replica be rebuilt. Copies the unapplied log tail to
+     * Starts a rebuild of this replica at the master's request. Copies the unapplied log tail to
      * the quarantine, and marks the replica as needing a rebuild.
      *
      * @return false if the quarantine has no space for the log tail yet

@@ -1,8 +1,8 @@
 package io.waystation.broker.group.lifecycle;
 
-/** The level of assurance that a replica is the only master of its group. */
+/** Indicates whether a replica is confirmed to be the only master of its group. */
 public enum MasterClaim {
-    /** The replica is not master, or it has neither a lease nor the ability to write. */
+    /** The replica is not master, or it holds no master lease and cannot accept writes. */
     NONE,
 
     /**

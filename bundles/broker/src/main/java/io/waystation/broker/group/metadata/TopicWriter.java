@@ -83,8 +83,8 @@ public final class TopicWriter implements TopicCommands {
     }
 
     /**
-     * Creates or updates a topic and assigns its number. Settings marked as automatic never
-     * overwrite an existing topic.
+     * Creates or updates a topic. A new topic is assigned the next topic number. An auto-creation
+     * request ({@link TopicSettings#AUTOMATIC}) never overwrites an existing topic.
      */
     private void put(TopicSettings requested, Reply<TopicSettings> reply) {
         Refusal refusal = validate(requested);

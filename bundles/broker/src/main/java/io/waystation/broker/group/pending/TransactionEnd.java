@@ -11,8 +11,8 @@ import java.util.function.Predicate;
  * @param isCommit true to commit the message, false to roll it back
  * @param isCheckResponse whether this is the response to a transaction check
  * @param matches tests whether a stored message is the one that the request refers to. The position
- *     alone is not enough, because it can be reused after a restore from backup, or after an {@code
- *     async} master that ran an earlier release has failed
+ *     alone is not enough, because positions can be reused. That happens after a restore from
+ *     backup and, with earlier releases, after a master fails under {@code async} replication
  */
 public record TransactionEnd(
         long position,

@@ -26,8 +26,8 @@ public abstract class PopCommand implements Completion {
     /**
      * The parameters of a POP request.
      *
-     * @param retryTopic the retry topic of feature level 1, which is read as well as that of level
-     *     2
+     * @param retryTopic the POP retry topic in the name format of feature level 1. The retry topic
+     *     in the V2 format, used from feature level 2, is read as well
      * @param queueId a queue id of the topic, or {@link #ANY_QUEUE}
      * @param messagesMax the maximum number of messages; at least 1
      * @param bytesMax the maximum response size; the first message is returned even if it is larger

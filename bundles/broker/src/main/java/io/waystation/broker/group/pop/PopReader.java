@@ -399,8 +399,9 @@ public final class PopReader {
         if (source.isRetry() || attempt.poll().command().parameters().isFromFirst()) {
             return true;
         }
-        // Return false for an empty queue, so that the caller records its end as the start offset
-        // now. By the next request, the queue may no longer count as young (see YoungQueues).
+        // Return false for an empty queue, so that the caller records the queue's current end as
+        // the start offset. Otherwise the group could miss the first messages, if they are too far
+        // behind the log end by its next request (see YoungQueues).
         return queue.minOffset() < queue.nextOffset() && YoungQueues.isYoung(queue, store.status());
     }
 

@@ -114,8 +114,8 @@ public final class SendWriter implements GroupFeature {
     }
 
     private void write(SendCommand command) {
-        // Open the batch before validating the send. Opening may propose the previous batch, and if
-        // that fails, its changes to the state used for validation are rolled back.
+        // Open the batch before validating the send. Opening can propose the previous batch, and a
+        // failed proposal rolls back state that the validation reads.
         BatchBuilder batch =
                 pipeline.open((int) Math.min(command.bytes(), MessageLimits.STORED_BYTES_MAX));
         if (command.effect().isObsolete()) {

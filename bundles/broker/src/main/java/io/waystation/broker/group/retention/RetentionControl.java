@@ -24,10 +24,10 @@ public final class RetentionControl {
     }
 
     /**
-     * Deletes the oldest messages, read or not, until the disk is below the alarm threshold.
+     * Deletes the oldest messages, read or not, until the disk usage is below the alarm threshold.
      *
-     * @param positionMax the previewed {@link RetentionStatus#releasePosition}; nothing after it is
-     *     deleted, which makes the command idempotent
+     * @param positionMax the {@link RetentionStatus#releasePosition} that {@link #status} returned.
+     *     Nothing after this position is deleted, which makes the command idempotent
      */
     public void release(long positionMax, Completion completion) {
         dispatcher.post(() -> writer.release(positionMax, completion), completion::refused);

@@ -12,15 +12,24 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The body of a {@code SITE} entry; part of the disk format.
+ * The body of a {@code SITE} entry, which records a {@link SiteEpoch} in the log. The layout is
+ * part of the disk format:
  *
  * <pre>
- * int8 version (1), int8 stale (0 or 1), int64 divergence, int64 log id, int32 epoch,
- * int64 position, int64 fork position, int64 parent position, int8 n, n bytes primary site (UTF-8)
+ * int8   format version (1)
+ * int8   1 if the log is stale, otherwise 0
+ * int64  divergence position
+ * int64  log id
+ * int32  epoch number
+ * int64  position of the record that starts the epoch
+ * int64  end of the log before that record (fork position)
+ * int64  position of the record that started the previous epoch
+ * int8   length of the primary site's name in bytes
+ * bytes  name of the primary site in UTF-8
  * </pre>
  *
- * @param isStale whether this log has ended and must be replaced; the epoch is then the other
- *     site's
+ * @param isStale whether this log is obsolete and must be replaced. If so, {@code epoch} is the
+ *     other site's epoch
  * @param divergence in a stale log, the position of the first record that only this site has; -1 if
  *     unknown
  */

@@ -135,8 +135,10 @@ public final class SiteFence {
     }
 
     /**
-     * Returns how strongly to throttle local writes when the log's byte count has the given value.
-     * The result rises from 0 at the throttling threshold to 1 at {@link #bytesLimit}.
+     * Returns the throttling factor for local writes. It rises linearly from 0 at the throttling
+     * threshold to 1 at {@link #bytesLimit}.
+     *
+     * @param bytes the log's byte count, as in {@link io.waystation.spi.site.LogPoint#bytes}
      */
     double throttling(long bytes) {
         SiteAuthority.Permit held = permit;
@@ -180,7 +182,7 @@ public final class SiteFence {
 
     /**
      * Returns the limit that the disaster-recovery link sets on local writes, as the highest
-     * allowed value of {@link LogPoint#bytes}.
+     * allowed value of {@link io.waystation.spi.site.LogPoint#bytes}.
      */
     long bytesLimit() {
         SiteAuthority.Permit held = permit;

@@ -336,8 +336,8 @@ public final class GroupState {
     private void putOffset(QueueKey key, long offset, StateChanges changes) {
         byte[] stateKey = StateKeys.queue(StateKeys.OFFSET, key.group(), key.queue());
         if (stateKey.length > StateChanges.KEY_BYTES_MAX) {
-            // Earlier releases logged offsets whose key is too long for the store. They were never
-            // acknowledged, so they can be skipped.
+            // Earlier releases could write an offset to the log even if its key was too long for
+            // the store. Such an offset commit was never acknowledged, so it is safe to skip.
             return;
         }
         Map<Long, Long> groupOffsets = offsetsOf(key.group());
