@@ -33,7 +33,7 @@ public record RaftTimes(
         check("electionTimeoutMs", electionTimeoutMs, 100, 60_000);
         check("electionDelayMs", electionDelayMs, 10, 60_000);
         check("snapshotIntervalS", snapshotIntervalS, 1, 86_400);
-        check("headStartS", warmUpS, 0, 3600);
+        check("warmUpS", warmUpS, 0, 3600);
     }
 
     private static void check(String name, int value, int min, int max) {

@@ -36,7 +36,7 @@ final class AuditRecords {
                 .filter(action -> !action.startsWith(READ_ONLY_PREFIX))
                 .forEach(
                         action ->
-                                Awaitility.await("an audit record of" + action)
+                                Awaitility.await("an audit record of " + action)
                                         .atMost(TIMEOUT)
                                         .until(() -> isDone(action, homes)));
     }

@@ -36,7 +36,7 @@ public interface MessageServer extends AutoCloseable {
 
     /**
      * Makes retention delete all messages except those in the newest store file, and waits until
-     * {@code isDone} returns true. Then restores the retention time.
+     * {@code isDone} returns true. Any setting that it changes is restored.
      *
      * @throws UnsupportedOperationException if the server has no setting for this
      */
