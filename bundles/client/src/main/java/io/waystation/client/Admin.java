@@ -55,8 +55,6 @@ public final class Admin {
         messages = new StoredMessages(this, core);
     }
 
-    // --- the cluster
-
     /** Returns the cluster's broker groups and their addresses. */
     public ClusterInfo cluster() {
         return await(core.nameServers().cluster());
@@ -145,8 +143,6 @@ public final class Admin {
                 request,
                 response -> JmsFields.decode(response.bodyBytes()));
     }
-
-    // --- topics
 
     /** Returns all topics, including system, retry and dead-letter topics. */
     public List<String> topics() {
@@ -296,8 +292,6 @@ public final class Admin {
         return tables;
     }
 
-    // --- groups
-
     /**
      * Returns the settings of all consumer groups by name. If brokers disagree, the first broker's
      * settings are used.
@@ -431,8 +425,6 @@ public final class Admin {
         return offsets;
     }
 
-    // --- messages
-
     /**
      * Looks up a message by the id that the broker assigned.
      *
@@ -477,8 +469,6 @@ public final class Admin {
             Map<String, String> properties) {
         messages.sendAgain(group, queue, message, properties);
     }
-
-    // --- broker requests
 
     Set<String> masters() {
         Set<String> masters = cluster().masters();

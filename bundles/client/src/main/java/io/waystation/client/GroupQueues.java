@@ -109,7 +109,8 @@ final class GroupQueues {
         return options.isOrdered() && !options.isBroadcasting();
     }
 
-    // --- coordinator thread
+    // The coordinator thread runs runCoordinator() and the rebalances, lock renewals and periodic
+    // commits below. Other threads call the remaining package-private methods.
 
     /**
      * Runs rebalances, lock renewals and commits as they become due, until {@link #stop} is called.
@@ -216,8 +217,6 @@ final class GroupQueues {
         }
         readers.values().forEach(QueueReader::startLeaving);
     }
-
-    // --- rebalancing
 
     /**
      * Rebalances all subscribed topics. Returns false if the rebalance is incomplete and must be
@@ -368,8 +367,6 @@ final class GroupQueues {
                 ? await(calls.offsetAt(queue, start.timeMs()))
                 : await(calls.maxOffset(queue));
     }
-
-    // --- releasing queues and committing offsets
 
     /**
      * Commits a queue's offset and releases the queue. Returns false if the caller must wait for a

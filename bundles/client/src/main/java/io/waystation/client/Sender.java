@@ -252,8 +252,6 @@ final class Sender {
         }
     }
 
-    // --- failures
-
     private void failed(
             SendBatch batch, @Nullable MessageQueue queue, WaystationException failure) {
         batch.attempts++;

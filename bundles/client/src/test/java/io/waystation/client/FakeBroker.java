@@ -133,8 +133,6 @@ final class FakeBroker implements AutoCloseable {
         return "127.0.0.1:" + server.address().getPort();
     }
 
-    // --- sending
-
     private void send(RemotingChannel channel, RemotingCommand request) {
         SendRequestHeader header = SendRequestHeader.decode(request);
         SendBehavior chosen = sendBehavior.apply(header);
@@ -246,8 +244,6 @@ final class FakeBroker implements AutoCloseable {
         return queues.computeIfAbsent(queue, absent -> new ArrayList<>());
     }
 
-    // --- pulling
-
     private void pull(RemotingChannel channel, RemotingCommand request) {
         PullRequestHeader header = PullRequestHeader.decode(request);
         channel.respond(pullResponse(request, header));
@@ -305,8 +301,6 @@ final class FakeBroker implements AutoCloseable {
     static String key(String group, String topic, int queueId) {
         return group + "/" + topic + "/" + queueId;
     }
-
-    // --- groups
 
     private void heartbeat(RemotingChannel channel, RemotingCommand request) {
         HeartbeatData data = HeartbeatData.decode(request.bodyBytes());

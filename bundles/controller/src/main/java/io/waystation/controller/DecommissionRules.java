@@ -62,8 +62,8 @@ final class DecommissionRules {
         Set<NodeId> inUse = new TreeSet<>(state.voters().nodes());
         inUse.addAll(desiredVoters(state));
         for (GroupRecord group : state.groups().values()) {
-            // A self-electing group lists a replica as a member only after it has caught up, so
-            // membership is enough to show that the replica is ready.
+            // A group that elects its own master lists a replica as a member only after it has
+            // caught up, so membership is enough to show that the replica is ready.
             Predicate<NodeId> isReady =
                     group.isSelfElected() ? group.members()::contains : group::hasAllCommitted;
             shrink(draft, membersKey(group), group.desiredMembers(), isReady);

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  *
  * @param term the term that the election started
  * @param master the elected node; null if no report has named it yet
- * @param votes the votes of the controller's voters; votes within a self-electing group are not
- *     recorded
+ * @param votes the votes of the controller's voters; votes within a group that elects its own
+ *     master are not recorded
  * @param truncated the number of messages that each replica truncated to follow the new master
  */
 public record Election(
@@ -32,7 +32,7 @@ public record Election(
      */
     public enum Cause {
         UNKNOWN,
-        /** The replicas of a self-electing group elected the master. */
+        /** The group's replicas elected the master themselves, as under raft. */
         REPLICAS,
         /** The group had no master before. */
         FIRST,
@@ -62,8 +62,8 @@ public record Election(
      * node's clock and is 0 if it was not reported.
      *
      * @param lost when the previous master sent its last heartbeat or began its hand-over
-     * @param noticed when a majority of the voters, or the self-electing replicas, detected the
-     *     loss
+     * @param noticed when a majority of the voters, or the replicas of a group that elects its own
+     *     master, detected the loss
      * @param elected when the controller elected the new master
      * @param served when the new master began to accept messages
      */

@@ -19,8 +19,8 @@ public sealed interface GroupCommand extends ControllerCommand {
     /**
      * Creates a group or changes its members. The logs of a new group's replicas are unknown, so no
      * master is elected until all of them have registered. An existing group's master cannot be
-     * removed; it must hand over first. For a self-electing group, the command only records the
-     * members that the group has reported.
+     * removed; it must hand over first. For a group that elects its own master, the command only
+     * records the members that the group has reported.
      *
      * @param members the members, preferred master first
      */
@@ -99,8 +99,8 @@ public sealed interface GroupCommand extends ControllerCommand {
      * Starts a new strategy epoch after the master has written the final frame of the current
      * strategy.
      *
-     * @param expectedVersion the group version that the master has applied; 0 for a self-electing
-     *     group
+     * @param expectedVersion the group version that the master has applied; 0 for a group that
+     *     elects its own master
      */
     record ChangeStrategy(GroupName group, NodeId master, long expectedVersion, NextEra next)
             implements GroupCommand {}

@@ -140,7 +140,8 @@ public record GroupRecord(
     /**
      * Returns whether the replicas elect their master themselves, without the controller. Only
      * strategy epochs after the first store this flag. In the first epoch, a group without
-     * registrations counts as self-electing, because self-electing replicas never register.
+     * registrations is assumed to elect its own master, because the replicas of such a group never
+     * register.
      */
     public boolean isSelfElected() {
         return strategyEpoch.isFirst() ? registrations.isEmpty() : strategyEpoch.isSelfElected();

@@ -72,8 +72,8 @@ final class GroupRules {
         if (members.equals(group.members())) {
             return new Result(Verdict.ALREADY_APPLIED, group);
         }
-        // Skip the in-sync checks for a self-electing group, because its replication strategy
-        // decides which members can be removed safely.
+        // Skip the in-sync checks for a group that elects its own master, because its replication
+        // strategy decides which members can be removed safely.
         boolean isSelfElected = group.isSelfElected();
         Set<NodeId> remaining = new TreeSet<>(isSelfElected ? members : group.inSync());
         remaining.retainAll(members);

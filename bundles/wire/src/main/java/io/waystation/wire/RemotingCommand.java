@@ -142,8 +142,6 @@ public final class RemotingCommand {
         return this;
     }
 
-    // --- the body
-
     /** Returns the body without retaining it. It is valid until {@link #release}. */
     public ByteBuf body() {
         return body;
@@ -183,8 +181,6 @@ public final class RemotingCommand {
     public void release() {
         body.release();
     }
-
-    // --- reading fields
 
     public boolean has(String field) {
         return fields.find(field) >= 0;
@@ -298,8 +294,6 @@ public final class RemotingCommand {
         return fields.longValue(at, field, "a long", Long.MIN_VALUE, Long.MAX_VALUE);
     }
 
-    // --- writing fields
-
     public RemotingCommand add(String field, String value) {
         fields.add(field, value);
         return this;
@@ -330,8 +324,6 @@ public final class RemotingCommand {
         fields.remove(field);
         return this;
     }
-
-    // --- for the header codecs
 
     FieldTable fields() {
         return fields;

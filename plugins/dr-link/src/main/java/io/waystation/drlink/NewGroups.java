@@ -66,8 +66,9 @@ final class NewGroups {
     }
 
     /**
-     * Returns whether this site is the primary of every linked group, and at least one such group
-     * exists. A group is linked once its first site epoch has started.
+     * Returns whether this site is the primary of every group that is mirrored between the sites,
+     * and at least one such group exists. A group counts as mirrored (linked) once its first site
+     * epoch has started.
      */
     boolean isPrimaryOfAllLinkedGroups() {
         List<ReplicaView> linked = linkedGroupsAt(context.options().site());
@@ -75,9 +76,11 @@ final class NewGroups {
     }
 
     /**
-     * Returns whether every linked group has failed over to this site, and the other site has not
-     * rejoined since. Without a witness, this check decides whether the other site counts as lost.
-     * Being unreachable is not enough, because a partitioned site could create the same group.
+     * Returns whether every group that is mirrored between the sites has failed over to this site,
+     * and the other site has not rejoined since. If no witness arbitrates between the sites, this
+     * site may become the primary of a new group only in that case. It is not enough that the other
+     * site is unreachable: it may still be running behind a network partition, and could create the
+     * same group and become its primary too.
      */
     private boolean isOtherSiteDeclaredLost() {
         List<SiteEpoch> own = epochsAt(context.options().site());

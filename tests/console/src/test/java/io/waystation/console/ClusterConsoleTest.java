@@ -121,8 +121,8 @@ final class ClusterConsoleTest {
     }
 
     /**
-     * Waits until the page marks exactly the current master as master, and returns that node's
-     * name.
+     * Waits until the page shows the "master" badge on the current master and on no other node, and
+     * returns that node's name.
      */
     private String seeMaster(String badge) {
         String[] master = {""};
@@ -347,8 +347,8 @@ final class ClusterConsoleTest {
     }
 
     /**
-     * Restarts the first node, which then quarantines the messages that were lost in the unclean
-     * election, and republishes them.
+     * Restarts the first node and waits until it has quarantined the messages that were lost in the
+     * unclean election. The test then republishes them through the console.
      */
     @Test
     @Order(8)

@@ -307,8 +307,6 @@ final class ClusterNode {
                 true);
     }
 
-    // --- accessors for the checkers
-
     boolean holdsLease() {
         return running != null && running.mastership.holdsLease();
     }

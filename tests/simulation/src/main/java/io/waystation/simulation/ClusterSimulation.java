@@ -285,8 +285,6 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
         }
     }
 
-    // --- node lifecycle operations for fault injection
-
     @Override
     public void crash(ClusterNode node, boolean isSilent) {
         if (node.isUp()) {
@@ -363,8 +361,6 @@ public final class ClusterSimulation implements ClusterFaultInjector.NodeControl
                     start(node);
                 });
     }
-
-    // --- waiting for the cluster to become idle, and final checks
 
     private void quiesceAndCheck() {
         long limit = loop.nowNs() + QUIESCENCE_TIMEOUT_NS;

@@ -79,8 +79,6 @@ final class Oracle {
         return Math.max(gapEnd, messages.isEmpty() ? 0 : messages.getLast().offset() + 1);
     }
 
-    // --- unclean elections
-
     /**
      * Discards the committed frames after {@code lastIndexKept}. They are remembered so that they
      * can be distinguished from later frames at the same indexes.

@@ -103,8 +103,6 @@ final class PendingMessageModel {
         (isCommit ? commitsRequested : rollbacksRequested).add(position);
     }
 
-    // --- committed records
-
     /**
      * Applies a committed record to the model and checks it.
      *

@@ -221,8 +221,6 @@ public final class GroupEngine {
         new PeriodicTasks(executor, lifecycle, site, features).start();
     }
 
-    // --- interfaces of the features
-
     public SendQueue sends() {
         return sendQueue;
     }
@@ -307,8 +305,6 @@ public final class GroupEngine {
         return setup;
     }
 
-    // --- shutdown
-
     /**
      * Stops accepting commands, completes those in flight and closes the replica, then runs the
      * callback on the executor. Commands still in flight after 5 s are refused.
@@ -319,7 +315,7 @@ public final class GroupEngine {
         }
     }
 
-    // --- on the executor
+    // The methods below run on the group's executor.
 
     private void applyCommitted(long index) {
         try {

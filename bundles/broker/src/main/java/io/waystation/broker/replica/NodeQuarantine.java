@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * Manages the data that a node has set aside for an operator to inspect: truncated log tails and
- * {@linkplain RetainedStores retained stores}, whether or not their groups are open. Raises the
- * alarm {@value #ALARM} while any entry may hold acknowledged messages. Thread-safe.
+ * {@linkplain RetainedStores entire message stores}, whether or not their groups are open. Raises
+ * the alarm {@value #ALARM} while any entry may hold acknowledged messages. Thread-safe.
  */
 public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, AutoCloseable {
     /**
@@ -40,8 +40,8 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     private static final long POLL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * How long a listing of the quarantine waits for the messages in retained stores to be counted
-     * for the first time.
+     * How long a listing of the quarantine waits for the messages in quarantined stores to be
+     * counted for the first time.
      */
     private static final long COUNT_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -52,7 +52,8 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     private final SerialExecutor poller;
 
     /**
-     * The retained stores by id. They are cached because each entry holds the index of its store.
+     * The quarantined stores by id. They are cached because each entry holds the index of its
+     * store.
      */
     private final Map<String, StoreEntry> stores = new ConcurrentHashMap<>();
 
@@ -77,7 +78,7 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     }
 
     /**
-     * Returns all quarantine entries, first the truncated log tails and then the retained stores.
+     * Returns all quarantine entries, first the truncated log tails and then the entire stores.
      * Only lists directories, without reading any file.
      */
     private synchronized List<QuarantineEntry> entries() {

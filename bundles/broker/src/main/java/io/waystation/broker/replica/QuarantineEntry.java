@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.function.Predicate;
 
 /**
- * A truncated log tail or a retained store in the node's quarantine. Thread-safe; methods block on
- * the disk.
+ * A truncated log tail or an entire message store in the node's quarantine. Thread-safe; methods
+ * block on the disk.
  */
 interface QuarantineEntry {
     String id();

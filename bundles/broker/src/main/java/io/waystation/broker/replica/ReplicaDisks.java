@@ -83,7 +83,7 @@ public final class ReplicaDisks implements AutoCloseable {
         }
         GroupStatus status = replica.status();
         if (status.role() == GroupStatus.Role.MASTER) {
-            // Consider only in-sync replicas, because the others would not apply the trim.
+            // Consider only in-sync replicas, because the others would not trim their logs.
             retentionControl.reportSlaveDisk(
                     status.inSync().stream()
                             .map(node -> reports.getOrDefault(node, DiskUsage.UNLIMITED))

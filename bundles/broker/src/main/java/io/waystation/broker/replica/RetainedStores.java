@@ -103,7 +103,7 @@ public final class RetainedStores {
         throw new IOException("it already holds " + NUMBER_MAX + " such stores");
     }
 
-    /** Returns the retained stores in the order of their names. Opens none of them. */
+    /** Returns the quarantined stores in the order of their names. Opens none of them. */
     public List<RetainedStore> list() {
         return directories().stream().filter(RetainedStores::holdsStore).toList();
     }
@@ -165,7 +165,7 @@ public final class RetainedStores {
     }
 
     /**
-     * Deletes a retained store permanently. Quarantined log tails in its directory are separate
+     * Deletes a quarantined store permanently. Quarantined log tails in its directory are separate
      * quarantine entries and are not deleted. An interrupted call can be repeated.
      */
     public void remove(RetainedStore store) {

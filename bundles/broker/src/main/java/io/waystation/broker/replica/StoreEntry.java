@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A retained store in the quarantine. The store is open only during a read. Its first use starts a
- * background scan that builds its {@link StoreIndex}.
+ * An entire message store in the quarantine. The store is open only during a read. Its first use
+ * starts a background scan that builds its {@link StoreIndex}.
  */
 final class StoreEntry implements QuarantineEntry {
     /**
@@ -53,7 +53,7 @@ final class StoreEntry implements QuarantineEntry {
     private volatile boolean isCancelled;
 
     /**
-     * The services that all retained stores of a node share.
+     * The services that all quarantined stores of a node share.
      *
      * @param indexer runs the background indexing passes
      */

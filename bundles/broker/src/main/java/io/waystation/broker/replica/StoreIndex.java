@@ -28,10 +28,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Numbers the messages of a retained store, so that a page of messages can be read without scanning
- * the earlier ones. The log's messages come first. They are followed by the scheduled and half
- * messages that retention has moved to the state table. Damaged records are skipped and counted.
- * Immutable once built.
+ * Indexes the messages of a quarantined store by sequence number, so that a page of messages can be
+ * read without scanning the earlier ones. The log's messages come first. They are followed by the
+ * scheduled and half messages that retention has moved to the state table. Damaged records are
+ * skipped and counted. Immutable once built.
  */
 final class StoreIndex {
     private static final Logger LOG = LoggerFactory.getLogger(StoreIndex.class);

@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A summary of a retained store's contents. It is cached in the file {@code summary} in the store's
- * directory. That file holds the format version and then the components of this record, one per
- * line.
+ * A summary of a quarantined store's contents. It is cached in the file {@code summary} in the
+ * store's directory. That file holds the format version and then the components of this record, one
+ * per line.
  *
  * @param messages the message count, or {@link KeptTail#UNKNOWN} if the store has not been read
  * @param problem the reason why the store cannot be read completely; empty if it can
@@ -39,7 +39,7 @@ record StoreSummary(
     }
 
     /**
-     * Loads the cached summary from a retained store's directory, or returns null if there is no
+     * Loads the cached summary from a quarantined store's directory, or returns null if there is no
      * usable one.
      */
     static @Nullable StoreSummary load(Path directory) {

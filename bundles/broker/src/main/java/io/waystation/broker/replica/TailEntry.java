@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 /**
  * A truncated log tail in the quarantine.
  *
- * @param retainedIn the directory of the retained store that contains the log tail; null if it
+ * @param retainedIn the directory of the quarantined store that contains the log tail; null if it
  *     belongs to a store that is in use
  */
 record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedIn)

@@ -53,8 +53,8 @@ public interface MastershipAdmin {
     CompletionStage<GroupRecord> handOver(GroupName group, NodeId candidate);
 
     /**
-     * Requests that the master of a self-electing group hand over to another replica. The
-     * controller does not learn the outcome; query the replicas for it.
+     * Requests that the master hand over to another replica, in a group that elects its own master.
+     * The controller does not learn the outcome; query the replicas for it.
      */
     void requestHandOver(GroupName group, NodeId master, NodeId candidate);
 

@@ -173,8 +173,6 @@ final class ControllerLeader {
         propose(electionObserver.onElected(before, now, agreed, state.voters().nodes().size()));
     }
 
-    // --- Requests
-
     /**
      * Handles a heartbeat from a replica that has not registered since its start. Registers the
      * replica if its node is a member of the group, and otherwise notifies the node that it is not
@@ -269,8 +267,6 @@ final class ControllerLeader {
             ports.propose(command);
         }
     }
-
-    // --- Elections and hand-overs
 
     private void elect(GroupRecord group, List<GroupVoteRequest> voteRequests) {
         VoteTally tally = tallies.get(group.group());

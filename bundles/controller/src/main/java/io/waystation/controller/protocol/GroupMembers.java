@@ -153,8 +153,8 @@ final class GroupMembers {
     }
 
     /**
-     * Responds to a self-electing replica with its desired state. A node is notified of its removal
-     * only after the group's master has removed it from the members.
+     * Responds with the desired state to a replica of a group that elects its own master. A node is
+     * notified of its removal only after the group's master has removed it from the members.
      */
     void onDesiredStateRequest(NodeId from, DesiredStateRequest request, GroupRecord group) {
         if (group.isSelfElected()) {
@@ -166,14 +166,17 @@ final class GroupMembers {
         }
     }
 
-    /** Discards the reports of a group's self-electing replicas after a strategy change. */
+    /**
+     * Discards the reports that a group's replicas sent while they elected their own master. Called
+     * after a strategy change.
+     */
     void clearReports(GroupName group) {
         selfElected.clear(group);
     }
 
     /**
-     * Returns the replicas of a self-electing group that have reported recently, or an empty list
-     * for other groups.
+     * Returns the replicas that have reported recently if the group elects its own master, or an
+     * empty list for other groups.
      */
     List<ReplicaView> selfElectedReplicas(GroupRecord group) {
         return group.isSelfElected()

@@ -193,13 +193,14 @@ public sealed interface Message {
      * A request to a master's node to hand over to another replica, sent for an operator or by the
      * controller leader.
      *
-     * @param version the group version for which the request is valid; 0 for a self-electing group
+     * @param version the group version for which the request is valid; 0 for a group that elects
+     *     its own master
      */
     record HandOverRequest(GroupName group, long version, NodeId candidate) implements ToNode {}
 
     /**
-     * A self-electing replica's periodic status report and request for its desired state, sent to
-     * every voter.
+     * A replica's periodic status report and request for its desired state, sent to every voter if
+     * the replica's group elects its own master.
      *
      * @param members the group's members if the replica is master; otherwise empty
      * @param options the replica's effective options, as in {@link ReplicaView}

@@ -65,8 +65,8 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     private final Map<GroupName, ReplicaMastership> replicas = new TreeMap<>();
 
     /**
-     * The replicas of self-electing groups. They send no heartbeats and only request their desired
-     * state.
+     * The replicas of groups that elect their own master, as under raft. These replicas send no
+     * heartbeats and only request their desired state.
      */
     private final Map<GroupName, ReplicaMastership> selfElected = new TreeMap<>();
 
@@ -209,8 +209,6 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
     public void close() {
         executor.close();
     }
-
-    // --- Methods for the local replicas
 
     SerialExecutor executor() {
         return executor;

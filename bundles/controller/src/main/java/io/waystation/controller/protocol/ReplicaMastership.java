@@ -72,7 +72,7 @@ final class ReplicaMastership implements Mastership {
      */
     private Map<String, String> options;
 
-    /** The replica's callbacks if its group is self-electing, otherwise null. */
+    /** The replica's callbacks if its group elects its own master, otherwise null. */
     private volatile @Nullable SelfElectedReplica selfElected;
 
     /** Whether this master is handing over because it is about to stop. */
@@ -126,7 +126,7 @@ final class ReplicaMastership implements Mastership {
         return incarnation.group();
     }
 
-    // --- Methods that the replica calls from any thread
+    // The replica may call the Mastership methods below from any thread.
 
     @Override
     public void join(LogEnd end, Consumer<GroupDecision> decisions) {
@@ -302,7 +302,7 @@ final class ReplicaMastership implements Mastership {
         }
     }
 
-    // --- Methods that NodeMastership calls on its executor
+    // The methods below run on the executor of NodeMastership.
 
     /**
      * Returns this replica's part of the next heartbeat, and resends the pending command, if any.
@@ -341,9 +341,9 @@ final class ReplicaMastership implements Mastership {
     }
 
     /**
-     * Returns a self-electing replica's request for its desired state. The request reports the
-     * strategy with which the replica started. That is still its current strategy, because a
-     * strategy change restarts the replica.
+     * Returns this replica's request for its desired state, in a group that elects its own master.
+     * The request reports the strategy with which the replica started. That is still its current
+     * strategy, because a strategy change restarts the replica.
      */
     DesiredStateRequest desiredStateRequest() {
         SelfElectedReplica replica = Objects.requireNonNull(selfElected);

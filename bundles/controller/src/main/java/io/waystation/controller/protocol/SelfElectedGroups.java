@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tracks the reports that the replicas of self-electing groups send to the controller leader. Not
- * thread-safe.
+ * Tracks the reports that the controller leader receives from the replicas of groups that elect
+ * their own master, as under raft. Not thread-safe.
  */
 final class SelfElectedGroups {
     private static final long REPORT_TIMEOUT_NS = 3_000_000_000L;
@@ -38,7 +38,7 @@ final class SelfElectedGroups {
         reports.remove(group);
     }
 
-    /** Returns whether any replica of a group has reported as self-electing. */
+    /** Returns whether any replica of a group has reported that the group elects its own master. */
     boolean isKnown(GroupName group) {
         return reports.containsKey(group);
     }

@@ -217,8 +217,6 @@ public final class Voter {
                 group.group(), registration.incarnation(), null, group.decision());
     }
 
-    // --- Request handlers
-
     private void onHeartbeat(NodeId node, HeartbeatRequest request) {
         boolean mayPromise = reconfiguration.mayPromise(node, request.voterSetVersion());
         List<ReplicaResponse> responses = new ArrayList<>();
@@ -244,7 +242,7 @@ public final class Voter {
         boolean isReplicaBehind = group.version() > heartbeat.version();
         if (group.strategyEpoch().isSelfElected()) {
             // Send the latest decision, but confirm no lease. The replica still sends heartbeats,
-            // so it has not been notified yet that its group is now self-electing.
+            // so it has not been notified yet that its group now elects its own master.
             return isReplicaBehind
                     ? new ReplicaResponse(
                             group.group(), heartbeat.incarnation(), null, group.decision())

@@ -95,7 +95,7 @@ final class VoterReconfiguration {
         return new MembershipResponse(self.number(), current.version(), isSettled);
     }
 
-    // --- Leader only
+    // The methods below implement the steps that only the controller leader performs.
 
     /**
      * Clears the membership responses and timers that only the leader uses. Called when this voter

@@ -20,9 +20,9 @@
  *   <li><b>Hand-over.</b> On a {@link Message.HandOverRequest}, the master releases its lease and
  *       submits its log end. The leader proposes the hand-over once the candidate has reached that
  *       end. After two seconds the master requests a new group version instead, and resumes.
- *   <li><b>Self-electing groups.</b> Their replicas send a {@link Message.DesiredStateRequest}
- *       twice a second instead of heartbeats. The controller publishes the desired members and
- *       records the actual ones, but elects no master.
+ *   <li><b>Groups that elect their own master.</b> Their replicas send a {@link
+ *       Message.DesiredStateRequest} twice a second instead of heartbeats. The controller publishes
+ *       the desired members and records the actual ones, but elects no master.
  *   <li><b>Voter changes.</b> The leader sends every node a {@link Message.VoterSetUpdate} and a
  *       {@link Message.MembershipRequest}. A new voter becomes a Raft learner, then a Raft voter,
  *       and only then counts for leases.

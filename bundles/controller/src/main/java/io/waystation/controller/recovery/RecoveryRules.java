@@ -33,8 +33,8 @@ import java.util.stream.Stream;
  * <p>The surviving voter's state may be older than that of the lost voters. Versions, terms and log
  * positions are therefore raised above any value that the lost voters can have reached. Each group
  * starts a new strategy epoch, in which the controller elects the surviving member with the longest
- * log. A self-electing group that has lost its majority temporarily uses the {@code sync} strategy,
- * and returns to its own strategy through an ordinary strategy change.
+ * log. If a group that elects its own master has lost its majority, it temporarily uses the {@code
+ * sync} strategy, and returns to its own strategy through an ordinary strategy change.
  *
  * @param logs the log end of each replica on this node that can be opened
  * @param initialStrategies the strategy with which each group's log begins on this node
@@ -61,8 +61,9 @@ public record RecoveryRules(
     private static final long POSITION_GAP = 1L << 40;
 
     /**
-     * The log position assumed for a self-electing group that has no replica on this node. It is
-     * high enough to cover the offset gaps that the group's log may already contain.
+     * The log end assumed for a group that elects its own master (as under raft) and has no replica
+     * on this node. The recovered log continues above this position. The value is chosen to exceed
+     * the real log end even if the log has already skipped ranges of positions (offset gaps).
      */
     private static final long UNKNOWN_POSITION = 1L << 48;
 
@@ -273,9 +274,9 @@ public record RecoveryRules(
     }
 
     /**
-     * Returns whether a group is self-electing. {@link GroupRecord#isSelfElected} is also true for
-     * a group that has never started, because it has no registrations. This method therefore checks
-     * the strategy too.
+     * Returns whether a group elects its own master, as under raft. {@link
+     * GroupRecord#isSelfElected} is also true for a group that has never started, because it has no
+     * registrations. This method therefore checks the strategy too.
      */
     private boolean isSelfElected(GroupRecord group) {
         return group.isSelfElected() && !Set.of(SYNC, ASYNC).contains(strategy(group));

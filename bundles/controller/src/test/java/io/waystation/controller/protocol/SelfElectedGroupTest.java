@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests the membership of a self-electing group, in which the controller publishes the desired
- * members and the master reports the actual ones.
+ * Tests the membership of a group that elects its own master, as under raft. The controller
+ * publishes the desired members and the master reports the actual ones.
  */
 final class SelfElectedGroupTest {
     private static final GroupName GROUP = new GroupName("g");

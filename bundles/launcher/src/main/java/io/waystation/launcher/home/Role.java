@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The roles of a node, in the order of the READY line. */
+/**
+ * The roles of a node, in the order in which the node lists them in the line starting with {@code
+ * READY} that it prints after startup.
+ */
 public enum Role {
     NAMESERVER,
     BROKER,

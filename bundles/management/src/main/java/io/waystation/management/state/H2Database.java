@@ -162,8 +162,8 @@ public final class H2Database implements AutoCloseable {
     }
 
     /**
-     * Returns the alarms about damage to the database file and to the files that hold copies of its
-     * content.
+     * Returns the alarms about damage to the database file and to the other files that hold users
+     * and settings: the node's separate copy and the files from a restored backup.
      */
     public NodeAlarmSource alarms() {
         return alarms;

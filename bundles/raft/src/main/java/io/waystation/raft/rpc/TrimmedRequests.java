@@ -22,11 +22,12 @@ final class TrimmedRequests {
     private final Map<String, Long> snapshotRequestIds = new ConcurrentHashMap<>();
 
     /**
-     * Returns the request to send. A request that refers to trimmed frames is replaced.
+     * Returns the request to send. An AppendEntries request that needs frames already trimmed from
+     * the log is replaced with an InstallSnapshot request, unless it is a heartbeat.
      *
      * @param isInFlight tests whether the request with a given id is still in flight
      * @return null if the request must be dropped. SOFAJRaft pipelines requests, but a follower
-     *     cannot use further entries while its snapshot request is in flight
+     *     cannot use further entries while an InstallSnapshot request to it is in flight
      */
     @Nullable Message replace(long requestId, Message request, LongPredicate isInFlight) {
         if (!(request instanceof AppendEntriesRequest append)) {

@@ -90,8 +90,8 @@ public interface SiteAuthority {
     /**
      * Starts the next epoch with the given site as primary. This site must be the primary and must
      * be paused. For a group that is not linked to another site yet, pass this site's name to start
-     * the first epoch. For a linked group, pass the other site's name; that site takes over when it
-     * applies the record that starts the epoch.
+     * the first epoch. For a group that is already mirrored to another site, pass the other site's
+     * name; that site takes over when it applies the record that starts the epoch.
      *
      * @param end the result of {@link #pause}; the call fails if the log has grown since
      */

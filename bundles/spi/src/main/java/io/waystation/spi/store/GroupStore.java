@@ -56,7 +56,7 @@ public interface GroupStore extends AutoCloseable {
 
     /**
      * Trims the log, so that all records before the given position become unreadable and eligible
-     * for deletion. The trim becomes durable together with the frames that are applied next.
+     * for deletion. This change becomes durable together with the frames that are applied next.
      */
     void trim(long position);
 

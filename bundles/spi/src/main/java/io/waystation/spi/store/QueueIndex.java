@@ -58,7 +58,7 @@ public interface QueueIndex {
         return position[0];
     }
 
-    /** Returns what {@link #minOffset} would be after a trim to a log position. */
+    /** Returns what {@link #minOffset} would be after trimming the log to a position. */
     default long offsetFrom(long position) {
         long low = minOffset();
         long high = nextOffset();

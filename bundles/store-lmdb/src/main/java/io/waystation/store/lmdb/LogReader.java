@@ -24,8 +24,9 @@ final class LogReader implements AutoCloseable {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /**
-     * The number of lookup attempts. A concurrent flush can move data from the journal to LMDB
-     * during a lookup, but only once.
+     * The maximum number of lookup attempts. A lookup can miss data that a concurrent flush moves
+     * from the journal to LMDB. Data moves only once, so the second attempt finds it; the third is
+     * a safety margin.
      */
     private static final int ATTEMPTS_MAX = 3;
 

@@ -38,8 +38,8 @@
  *       file is recycled only after both LMDB commits for its frames are durable.
  *   <li>The state is never ahead of the segments, and both contain only applied frames. Only
  *       unapplied frames can be truncated, so LMDB never needs a rollback.
- *   <li>A trim becomes durable with the flush of the frame that ordered it, and segments are
- *       deleted only after that flush.
+ *   <li>Trimming the log becomes durable with the flush of the frame that ordered it, and segments
+ *       are deleted only after that flush.
  *   <li>Synced and unsynced frames never share a journal block. Each open, truncation and reset
  *       starts a new journal incarnation, so a stale frame cannot continue the log.
  *   <li>A failed journal fsync is fatal and is never retried.

@@ -14,8 +14,6 @@ import java.util.Map;
 public final class JmsField<T> {
     private static final @Nullable JmsField<?>[] BY_TAG = new JmsField<?>[256];
 
-    // --- envelope
-
     /** The destination of a message or request. */
     public static final JmsField<JmsAddress> DESTINATION =
             define(1, "DESTINATION", FieldType.ADDRESS);
@@ -70,8 +68,6 @@ public final class JmsField<T> {
 
     /** The total size of a chunked body in bytes. */
     public static final JmsField<Integer> BODY_LENGTH = define(16, "BODY_LENGTH", FieldType.INT);
-
-    // --- requests and responses
 
     /** A random connection id chosen by the client, at most 64 characters. */
     public static final JmsField<String> CONNECTION = define(32, "CONNECTION", FieldType.TEXT);

@@ -102,8 +102,6 @@ public final class StoredMessage {
         return new MessageFormatException("stored message: " + what + ": " + value);
     }
 
-    // --- the fields
-
     /** Returns the size of the complete message in bytes. */
     public int totalSize() {
         return totalSize;
@@ -224,7 +222,7 @@ public final class StoredMessage {
         return view.slice();
     }
 
-    // --- fields that are set when the message is appended to the log
+    // The methods below set the fields that are assigned when the message is appended to the log.
 
     /** Sets queue offset, physical offset and store time of an encoded message. */
     public static void stamp(

@@ -90,8 +90,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         flow = new FlowControl(this, loop, budget);
     }
 
-    // --- inbound
-
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         batch = new WriteBatch(context, flow, watchdog);
@@ -256,8 +254,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    // --- outbound
-
     @Override
     public void respond(RemotingCommand response) {
         if (response.isOneWay()) {
@@ -372,8 +368,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    // --- pausing and resuming reads
-
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         pause(PEER_IS_SLOW, !channel.isWritable());
@@ -428,7 +422,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RemotingC
         }
     }
 
-    // --- thread-safe accessors and lifecycle
+    // The methods below are thread-safe.
 
     @Override
     public InetSocketAddress remoteAddress() {

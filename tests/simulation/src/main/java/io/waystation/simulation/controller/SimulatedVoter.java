@@ -113,8 +113,6 @@ final class SimulatedVoter implements VoterPorts, Membership {
         voter.tick();
     }
 
-    // --- VoterPorts and Membership
-
     @Override
     public void send(NodeId to, Message message) {
         controller.send(id, to, message);

@@ -122,8 +122,8 @@ final class JmsNode
     }
 
     /**
-     * Requests a trim of the entire applied log. Retention may keep a part that it is not allowed
-     * to delete.
+     * Requests that the entire applied log be trimmed. Retention may keep a part that it is not
+     * allowed to delete.
      */
     void trim() {
         trim(store.status().appliedPosition());

@@ -35,8 +35,9 @@ public record TopicSettings(
     public static final int LOCAL_FIRST = TopicRoute.LOCAL_FIRST;
 
     /**
-     * Permission bit that marks a topic as created automatically by a send. After an explicit
-     * update of the topic, the operator determines which broker groups host it.
+     * Permission bit that marks a topic as created automatically by a send. While the bit is set,
+     * all broker groups host the topic. An explicit update clears the bit, and the operator then
+     * chooses the groups.
      */
     public static final int AUTOMATIC = TopicRoute.AUTOMATIC;
 

@@ -120,9 +120,9 @@ public final class JmsLog {
      *
      * @param export messages to write in the same record, or null
      * @param isValid returns whether the changes still apply; if not, nothing is appended and the
-     *     completion is not called. It is evaluated after a batch is opened, because opening one
-     *     can propose the previous batch. If that proposal fails, changes that depend on it are
-     *     invalid
+     *     completion is not called. The check runs after the batch for these changes is opened.
+     *     Opening a batch can submit the previous batch for replication, and a failed submission
+     *     invalidates any changes that depend on the previous batch
      */
     public void appendChanges(
             StateChanges changes,

@@ -107,8 +107,6 @@ final class AttachedReplica implements AutoCloseable {
         }
     }
 
-    // --- replication progress
-
     /**
      * Returns the in-sync set: the replicas that have every committed entry. The set is taken from
      * the controller's latest decision. If there is none, a master returns the set that its
@@ -168,8 +166,6 @@ final class AttachedReplica implements AutoCloseable {
                         });
         return holders;
     }
-
-    // --- rebuild
 
     /**
      * Returns whether the given other replicas need this replica's vote to form a majority. Returns

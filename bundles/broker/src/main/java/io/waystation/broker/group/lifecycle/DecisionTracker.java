@@ -82,14 +82,14 @@ final class DecisionTracker implements Mastership {
     }
 
     /**
-     * Returns the desired members of a self-electing group, or an empty list while they are
-     * unknown.
+     * Returns the desired members of a group that elects its own master (as under raft), or an
+     * empty list while the members are unknown.
      */
     List<NodeId> desiredMembers() {
         return desiredMembers;
     }
 
-    /** Transfers leadership if this replica leads a self-electing group. */
+    /** Transfers leadership if this replica leads a group that elects its own master. */
     void handOverSelfElected(@Nullable NodeId to) {
         SelfElectedReplica replica = selfElected;
         if (replica != null) {

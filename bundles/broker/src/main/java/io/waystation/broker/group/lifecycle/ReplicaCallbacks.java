@@ -35,8 +35,9 @@ public interface ReplicaCallbacks {
     void committed(long index);
 
     /**
-     * Acknowledges, before the commit, the sends in records that end at or before the given
-     * position.
+     * Acknowledges sends to their producers without waiting for their records to be committed, as
+     * asynchronous replication allows. This applies to all records that end at or before the given
+     * log position.
      */
     void acknowledged(long position);
 

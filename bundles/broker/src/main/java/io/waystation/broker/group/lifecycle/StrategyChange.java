@@ -127,8 +127,9 @@ final class StrategyChange {
 
     /**
      * Proposes the barrier record that ends the current strategy epoch, if the desired strategy
-     * requires a new epoch. A direct change between two self-electing strategies is not supported.
-     * The group must first change to a strategy whose master the controller elects.
+     * requires a new epoch. A direct change between two strategies in which the group elects its
+     * own master is not supported. The group must first change to a strategy whose master the
+     * controller elects.
      */
     private void proposeBarrier(@Nullable ReplicationStrategy next) {
         ReplicationStrategy current = participant.strategy();

@@ -153,9 +153,10 @@ final class DueRunner {
     }
 
     /**
-     * Runs the action for one entry. An exception is rethrown, which aborts the round. If the entry
-     * itself caused the exception, it is first removed from the window so that the next round can
-     * succeed.
+     * Runs the action for one entry. An exception is rethrown, so the remaining due entries wait
+     * for the next run. If the entry itself caused the exception, it is first removed from the
+     * {@link DueWindow}, the cache of the entries due next, so that the next run does not fail on
+     * it again.
      */
     private long runOrSetAside(DueEntry due) {
         try {

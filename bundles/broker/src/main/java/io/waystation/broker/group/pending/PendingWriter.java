@@ -144,8 +144,6 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         }
     }
 
-    // --- timers
-
     private void doRecall(long deliverAtMs, long firstKey, Completion completion) {
         DueEntry due = state.timer(deliverAtMs, firstKey);
         if (due == null || overlay.isEnded(due.position())) {
@@ -179,8 +177,6 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         writeEnd(batch, EntryKind.TIMER_END, due);
         return content.length();
     }
-
-    // --- transactions
 
     private void doEnd(TransactionEnd command, Completion completion) {
         IndexEntry half = state.at(command.position());
@@ -341,8 +337,6 @@ public final class PendingWriter implements PendingCommands, GroupFeature {
         sends.deliver(batch, topic, 0, content.toDiscardedDraft());
         writeEnd(batch, EntryKind.HALF_END, due);
     }
-
-    // --- shared by timers and transactions
 
     private @Nullable PendingMessage read(byte prefix, long position) {
         PendingMessage message = state.message(prefix, position);

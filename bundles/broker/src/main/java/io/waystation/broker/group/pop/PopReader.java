@@ -206,8 +206,6 @@ public final class PopReader {
         }
     }
 
-    // --- running an attempt
-
     private void attempt(PopLongPolls.Poll poll) {
         PopCommand command = poll.command();
         TopicSettings topic = state.topic(command.parameters().topic());
@@ -324,8 +322,6 @@ public final class PopReader {
         claims.values().removeIf(holder -> holder == attempt);
     }
 
-    // --- selecting messages
-
     /**
      * Returns the range to read from a queue, or null if the queue has nothing for this consumer.
      */
@@ -410,8 +406,6 @@ public final class PopReader {
         return state.pops().deliveryCount() >= DELIVERIES_MAX
                 || (queue != null && queue.deliveries().size() >= QUEUE_DELIVERIES_MAX);
     }
-
-    // --- completing an attempt
 
     private void finish(PopAttempt attempt) {
         release(attempt);

@@ -102,7 +102,7 @@ public final class PopService implements PopCommands, GroupFeature {
         dispatcher.post(() -> writer.putMode(mode, completion), completion::refused);
     }
 
-    // --- called by the engine
+    // The engine calls the public methods below on the group's executor.
 
     /** Starts tracking the expiry of open POP deliveries when this node becomes master. */
     @Override

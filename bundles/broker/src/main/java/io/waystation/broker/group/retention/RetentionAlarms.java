@@ -48,7 +48,8 @@ public final class RetentionAlarms {
      * Reports what prevents retention from freeing disk space: unread messages, or a feature that
      * still needs a part of the log.
      *
-     * @param holder the name of the {@link TrimHold} that limited the last trim, if any
+     * @param holder the name of the {@link TrimHold} that limited how far the log was last trimmed,
+     *     if any
      * @param deletesUnread whether the disk limit deletes unread messages
      */
     public void diskPressure(Unread unread, @Nullable String holder, boolean deletesUnread) {

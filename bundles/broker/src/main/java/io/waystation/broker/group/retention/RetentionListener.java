@@ -6,8 +6,9 @@ package io.waystation.broker.group.retention;
  */
 public interface RetentionListener {
     /**
-     * Called when the log cannot be trimmed further. A trim first copies the affected scheduled and
-     * half messages to the state table, and the quota for those copies would be exceeded.
+     * Called when the log cannot be trimmed further. Before it trims the log, retention copies the
+     * affected scheduled and half messages to the state table, and the quota for those copies would
+     * be exceeded.
      *
      * @param copiedBytes the total size of the messages already copied
      */

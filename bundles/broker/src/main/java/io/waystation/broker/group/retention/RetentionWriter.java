@@ -40,8 +40,8 @@ import java.util.function.Supplier;
  */
 public final class RetentionWriter implements GroupFeature {
     /**
-     * Minimum delay after a trim that frees disk space before the next such trim. Segments are
-     * deleted gradually, so the disk usage drops only later.
+     * Minimum delay before the log is trimmed again to free disk space. Segments are deleted
+     * gradually, so the disk usage drops only later.
      */
     private static final long DISK_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -54,8 +54,8 @@ public final class RetentionWriter implements GroupFeature {
     private static final long CHECKPOINT_MS = TimeUnit.MINUTES.toMillis(10);
 
     /**
-     * Maximum number of bytes of scheduled and half messages that one trim copies to the state
-     * table. Larger amounts are spread over several trims.
+     * Maximum number of bytes of scheduled and half messages that are copied to the state table
+     * each time the log is trimmed. If there are more, the log is trimmed in several steps.
      */
     private static final long COPY_BYTES_MAX = 4 << 20;
 
@@ -156,14 +156,17 @@ public final class RetentionWriter implements GroupFeature {
         nextExpiryScanNs = nowNs();
     }
 
-    /** Updates the alarms, and writes a trim and a checkpoint if they are due. */
+    /**
+     * Updates the alarms. Also writes a retention checkpoint and trims the log, if either is due.
+     */
     void check() {
         RetentionLimits limits = limits();
         isUrgent = false;
         report.reportIfDue();
         warn(limits);
-        // Write no checkpoint or trim while an earlier write is uncommitted. The applied state does
-        // not reflect an uncommitted trim, so its deleted messages would be counted twice.
+        // Write no checkpoint or TRIM entry while an earlier write is uncommitted. The applied
+        // state does not reflect an uncommitted TRIM entry, so the messages that it deletes would
+        // be counted twice.
         if (writesInFlight == 0) {
             checkpointIfDue(limits.rules());
             enforce(limits);
@@ -290,8 +293,8 @@ public final class RetentionWriter implements GroupFeature {
     }
 
     /**
-     * Writes a trim to the given position, or as close to it as allowed. Returns false if no trim
-     * is possible.
+     * Appends a {@code TRIM} entry, which deletes the log before the given position, or as much of
+     * that as allowed. Returns false if nothing can be deleted.
      */
     private boolean write(long target, Cause cause, boolean isDiskPressure) {
         long trimmed = store.status().trimmedPosition();

@@ -5,8 +5,9 @@ package io.waystation.broker.group.retention;
 public interface TrimHold {
     /**
      * Returns the first log position that must be kept. Called on the master, on the group's
-     * executor, before every trim regardless of its cause, and again about every ten seconds while
-     * the trim is held. Must not block; may write log entries, for example to relocate messages.
+     * executor, before the log is trimmed for any reason, and again about every ten seconds while
+     * trimming is held back. Must not block; may write log entries, for example to relocate
+     * messages.
      *
      * @param wantedPosition the position before which retention would delete everything
      * @param isDiskPressure whether the disk is short of space; if the hold stays, sends are

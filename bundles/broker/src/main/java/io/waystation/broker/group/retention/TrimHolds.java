@@ -15,7 +15,7 @@ public final class TrimHolds {
     private volatile Predicate<String> trackedTopics = topic -> false;
 
     /**
-     * The result of applying all holds to a trim.
+     * The result of applying all holds to a request to trim the log.
      *
      * @param position the position to which the log may be trimmed
      * @param holder the name of the limiting hold; null if the whole trim is allowed
@@ -39,8 +39,8 @@ public final class TrimHolds {
 
     /**
      * Sets the predicate that selects tracked topics. These are topics that a feature consumes
-     * without consumer offsets. The feature protects their messages with a trim hold, so retention
-     * does not count them as unread. The predicate is called on the group's executor.
+     * without consumer offsets. The feature protects their messages with a {@link TrimHold}, so
+     * retention does not count them as unread. The predicate is called on the group's executor.
      */
     public void setTrackedTopics(Predicate<String> topics) {
         trackedTopics = topics;

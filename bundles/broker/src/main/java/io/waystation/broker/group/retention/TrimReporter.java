@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reports what retention has deleted, so that messages never disappear unnoticed. A trim with a new
- * cause is reported immediately; further trims are summarized once an hour. Confined to the group's
- * executor.
+ * Reports what retention has deleted, so that messages never disappear unnoticed. A deletion with a
+ * new cause is reported immediately; further deletions are summarized once an hour. Confined to the
+ * group's executor.
  */
 final class TrimReporter {
     private static final long REPORT_INTERVAL_NS = TimeUnit.HOURS.toNanos(1);
@@ -35,7 +35,10 @@ final class TrimReporter {
         this.clock = clock;
     }
 
-    /** Returns a task that reports a trim, to be run once the trim is committed. */
+    /**
+     * Returns a task that reports the deletion of a log range, to be run once the deletion is
+     * committed.
+     */
     Runnable reportTask(long from, long to, Cause cause) {
         if (!mayHaveMessages(from, to)) {
             return () -> {};

@@ -14,7 +14,10 @@ import java.util.Set;
  */
 public record TrimSummary(long bytes, long keptFromMs, Set<Cause> causes) {
 
-    /** The cause of a trim. Its string form names the responsible setting, or the operator. */
+    /**
+     * The reason why the log was trimmed. Its string form names the responsible setting, or the
+     * operator.
+     */
     public enum Cause {
         AGE("broker.retention.hours"),
         SIZE("broker.retention.bytes"),

@@ -80,7 +80,7 @@ final class UnreadScanner {
         return first;
     }
 
-    /** Returns the unread messages that a trim to the position would delete. */
+    /** Returns the unread messages that trimming the log to the position would delete. */
     Unread before(long position) {
         if (position <= store.status().trimmedPosition()) {
             return Unread.NONE;

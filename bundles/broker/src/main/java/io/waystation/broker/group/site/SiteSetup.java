@@ -12,7 +12,7 @@ import java.util.Set;
  * @param hasPeer whether a link to another site is configured
  * @param startupWaitMs how long a restarted primary waits for the other site before it writes
  * @param requiresLease whether a witness is configured
- * @param groups the names of the linked groups; empty if all are linked
+ * @param groups the names of the groups that are mirrored between the sites; empty if all are
  */
 public record SiteSetup(
         String site,

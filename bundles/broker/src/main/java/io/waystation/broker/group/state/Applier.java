@@ -65,7 +65,7 @@ public final class Applier {
         state.apply(record, changes);
         site.apply(record, changes);
         if (state.trimPosition() >= 0) {
-            // Request the trim before applying the record, so that the store persists both
+            // Trim the log before applying the record, so that the store persists both changes
             // atomically. A crash must not persist one without the other.
             store.trim(state.trimPosition());
         }

@@ -114,8 +114,6 @@ public final class GroupState {
         }
     }
 
-    // --- reading
-
     public @Nullable TopicSettings topic(String name) {
         return topics.get(name);
     }
@@ -207,8 +205,6 @@ public final class GroupState {
         return barrier;
     }
 
-    // --- effects of the last applied record
-
     public List<TopicSettings> topicsChanged() {
         return topicsChanged;
     }
@@ -224,8 +220,6 @@ public final class GroupState {
     long trimPosition() {
         return trimPosition;
     }
-
-    // --- applying
 
     /**
      * Applies a committed record to the in-memory state, and adds the updates for the state table

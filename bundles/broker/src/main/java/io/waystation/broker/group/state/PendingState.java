@@ -57,8 +57,6 @@ public final class PendingState {
         }
     }
 
-    // --- reading
-
     public DueWindow timers() {
         return timers;
     }
@@ -123,8 +121,8 @@ public final class PendingState {
     }
 
     /**
-     * Returns how far one trim can advance towards the given position. The trim is limited by the
-     * size of the pending messages that it must copy to the state table.
+     * Returns how far the log can be trimmed towards the given position in one step. The step is
+     * limited by the size of the pending messages that must be copied to the state table.
      *
      * @param bytesMax the maximum number of bytes to copy in this trim, unless a single message is
      *     larger
@@ -148,8 +146,6 @@ public final class PendingState {
                 });
         return limit[0];
     }
-
-    // --- applying
 
     void apply(BatchRecord.Entries entry, StateChanges changes) {
         switch (entry.kind()) {

@@ -74,8 +74,6 @@ public final class PopState {
                 (key, value) -> putMode(PopCodec.mode(ByteBuffer.wrap(value))));
     }
 
-    // --- reading
-
     /**
      * Returns the expiry schedule of the open deliveries. It is active only on the master, after
      * {@link PopSchedule#start}.
@@ -101,8 +99,6 @@ public final class PopState {
     public @Nullable RequestMode mode(String group, String topic) {
         return modes.get(new ModeKey(group, topic));
     }
-
-    // --- applying
 
     void apply(int kind, ByteBuffer body, StateChanges changes) {
         switch (kind) {
