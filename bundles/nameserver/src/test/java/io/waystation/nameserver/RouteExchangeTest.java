@@ -39,7 +39,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs real Hazelcast members in one process. Each broker is a real port that responds to probes.
+ * Tests the exchange of routes between real Hazelcast members in one process. Each broker is a stub
+ * server that responds to probes.
  */
 class RouteExchangeTest {
     private static final String SECRET = "the secret of the test cluster";

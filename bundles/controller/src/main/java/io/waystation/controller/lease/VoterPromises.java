@@ -30,7 +30,8 @@ public final class VoterPromises {
      * Creates the lease promise state of a voter that has just started.
      *
      * @param startedNs when the voter started
-     * @param agreed the result of {@link #agreed} before the voter restarted
+     * @param agreed for each group, the group version at which this voter has agreed to an
+     *     election, as stored before the restart
      */
     public VoterPromises(LeaseTimes times, long startedNs, Map<GroupName, Long> agreed) {
         this.times = times;

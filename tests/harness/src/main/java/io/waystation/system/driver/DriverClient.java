@@ -31,7 +31,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Creates producers and consumers of the client version in this class's class loader. */
+/**
+ * Creates RocketMQ producers and consumers. The harness loads this class once per client version,
+ * each time in its own class loader.
+ */
 final class DriverClient implements RocketClient {
     /**
      * The route polling and heartbeat interval. It is shorter than the clients' default of 30 s

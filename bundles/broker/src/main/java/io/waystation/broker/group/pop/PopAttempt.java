@@ -145,8 +145,8 @@ final class PopAttempt {
     }
 
     /**
-     * Returns the open deliveries that are sent again because the client repeated its request. They
-     * are not included in {@link #parts}.
+     * Returns the unacknowledged deliveries that are sent again because the client retried its
+     * request. They are not included in {@link #parts}.
      */
     List<PopDelivery> repeated() {
         return repeated;

@@ -1,4 +1,4 @@
-/** Recognizes sends that producers repeat after a failover. */
+/** Detects duplicates among the sends that producers retry after a failover. */
 @NullMarked
 package io.waystation.broker.remoting.resend;
 
