@@ -42,8 +42,8 @@ final class ClusterAccidentsTest {
                 "damaged-restored-settings",
                 "restored-settings at byte",
                 "CLUSTER sync: back-up n3, send 2500, power-cut n, restore n 2, damage n1"
-                        + " RESTORED_SETTINGS ZERO_PAGE 550, start n1 0, send 2500, start n2 0, send"
-                        + " 2500, start n3 3000, send 2500, recover");
+                    + " RESTORED_SETTINGS ZERO_PAGE 550, start n1 0, send 2500, start n2 0, send"
+                    + " 2500, start n3 3000, send 2500, recover");
     }
 
     /**
