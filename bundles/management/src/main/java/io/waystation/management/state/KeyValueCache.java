@@ -124,6 +124,7 @@ public final class KeyValueCache implements AutoCloseable {
     }
 
     private void apply(KeyValues shared, Source cluster) {
+        boolean wasImporting = isImporting;
         synchronized (this) {
             // Check the snapshot and store it under the same lock, so that an empty snapshot never
             // overwrites a concurrent local change.
@@ -133,7 +134,9 @@ public final class KeyValueCache implements AutoCloseable {
                 return;
             }
         }
-        LOG.info("Importing this node's accounts and settings into the cluster");
+        if (!wasImporting) {
+            LOG.info("Importing this node's accounts and settings into the cluster");
+        }
         boolean unused = cluster.change(0, current.values());
     }
 

@@ -269,7 +269,8 @@ public final class RetentionWriter implements GroupFeature {
         long bySize = limits.bySize();
         long byDisk = byDisk(limits);
         long to = Math.max(byAge, Math.max(bySize, byDisk));
-        Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : Cause.DISK;
+        Cause forSpace = limits.rules().deletesUnreadForSpace() ? Cause.DISK : Cause.CONSUMED;
+        Cause cause = to == byAge ? Cause.AGE : to == bySize ? Cause.SIZE : forSpace;
         boolean isDiskPressure = byDisk != NO_TRIM;
         if (nowNs() - nextDiskTrimNs >= 0) {
             holder = null;

@@ -15,24 +15,26 @@ import java.util.Set;
 public record TrimSummary(long bytes, long keptFromMs, Set<Cause> causes) {
 
     /**
-     * The reason why the log was trimmed. Its string form names the responsible setting, or the
-     * operator.
+     * The reason why the log was trimmed. Its string form is for the operator, and names the
+     * responsible setting if there is one.
      */
     public enum Cause {
         AGE("broker.retention.hours"),
         SIZE("broker.retention.bytes"),
         DISK("broker.retention.diskPercent"),
+        /** The disk is nearly full and no disk limit is set, so only consumed messages go. */
+        CONSUMED("a nearly full disk (consumed messages only)"),
         OPERATOR("an operator's request");
 
-        private final String setting;
+        private final String description;
 
-        Cause(String setting) {
-            this.setting = setting;
+        Cause(String description) {
+            this.description = description;
         }
 
         @Override
         public String toString() {
-            return setting;
+            return description;
         }
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Tests what a group deletes, refuses and reports as its disk fills up. */
 final class DiskPressureTest extends PopFixture {
@@ -38,6 +39,7 @@ final class DiskPressureTest extends PopFixture {
 
         fillTo(86);
         assertEquals(600, remaining("T"));
+        assertEquals(Set.of(TrimSummary.Cause.CONSUMED), group.takeTrimmed().getFirst().causes());
         consume("slow", "T", 620);
         fillTo(86);
         assertTrue(remaining("T") < 600 && remaining("T") > 300, "only what the disk needs");
