@@ -304,6 +304,34 @@ public interface ValueType {
         }
     }
 
+    /**
+     * {@code group@word} entries separated by commas, at most one for each group; the value is a
+     * {@code String[]}.
+     */
+    record GroupChoices(List<String> words) implements ValueType {
+        @Override
+        public Object parse(String text) {
+            List<String> groups = new ArrayList<>();
+            return SettingText.parseList(
+                    text,
+                    part -> {
+                        new Choice(words).parse(SettingText.afterName(part));
+                        String group = part.substring(0, part.indexOf('@'));
+                        if (groups.contains(group)) {
+                            throw new IllegalArgumentException(text);
+                        }
+                        groups.add(group);
+                    });
+        }
+
+        @Override
+        public String range() {
+            return "group@"
+                    + String.join(" or group@", words)
+                    + " entries separated by commas, or empty";
+        }
+    }
+
     /** The path of a file, which need not exist yet; the value is a {@code String}. */
     record FilePath() implements ValueType {
         @Override

@@ -18,6 +18,9 @@ import java.util.List;
 /** The settings for the disaster-recovery link between two sites. */
 final class DrSettings {
 
+    private static final List<String> MODES = List.of("async", "sync");
+    private static final List<String> MIRROR_LOSS = List.of("refuse", "continue");
+
     static final List<Setting> ALL =
             List.of(
                     Setting.node(
@@ -54,6 +57,43 @@ final class DrSettings {
                                 + " It enables automatic failover, and a primary stops writing when"
                                 + " it reaches neither the witness nor the other site. If empty,"
                                 + " failover is manual."),
+                    Setting.node(
+                            "dr.mode",
+                            new Choice(MODES),
+                            "async",
+                            "When the primary acknowledges and delivers a message. async: once its"
+                                + " own site has committed it. sync: once the mirror has committed"
+                                + " it too."),
+                    Setting.node(
+                            "dr.groupModes",
+                            new ValueType.GroupChoices(MODES),
+                            "",
+                            "Overrides dr.mode for the listed groups."),
+                    Setting.node(
+                            "dr.mirrorLoss",
+                            new Choice(MIRROR_LOSS),
+                            "continue",
+                            "Behaviour of a sync group whose mirror is lost. refuse: writes fail"
+                                    + " with a retryable error. continue: the group runs"
+                                    + " asynchronously, with an alarm, until the mirror has caught"
+                                    + " up."),
+                    Setting.node(
+                            "dr.groupMirrorLoss",
+                            new ValueType.GroupChoices(MIRROR_LOSS),
+                            "",
+                            "Overrides dr.mirrorLoss for the listed groups."),
+                    Setting.node(
+                            "dr.mirrorTimeoutMs",
+                            new Whole(500, 600_000),
+                            5_000,
+                            "How long a sync group waits for its mirror before the mirror counts as"
+                                    + " lost."),
+                    Setting.node(
+                            "dr.leaseMs",
+                            new Whole(500, 600_000),
+                            10_000,
+                            "Duration of the lease under which the primary writes if there is a"
+                                    + " witness. An automatic failover takes a little longer."),
                     Setting.node(
                             "dr.port",
                             new Port(),
