@@ -6,6 +6,7 @@ import io.waystation.drlink.lease.VoteFiles;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.drlink.net.LinkServer;
 import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.drlink.stream.MirrorProgress;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
@@ -104,6 +105,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                                             options,
                                             topology,
                                             bandwidth,
+                                            new MirrorProgress(),
                                             new Workers(),
                                             host.isDiskStalled())));
         }

@@ -1,6 +1,7 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.drlink.stream.MirrorProgress;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -16,6 +17,7 @@ record LinkContext(
         LinkOptions options,
         Topology topology,
         Bandwidth bandwidth,
+        MirrorProgress mirror,
         Workers workers,
         BooleanSupplier isDiskStalled) {
     GroupName name() {

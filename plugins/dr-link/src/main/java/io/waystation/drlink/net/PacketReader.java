@@ -80,6 +80,19 @@ public final class PacketReader {
         return values;
     }
 
+    /**
+     * Returns whether unread fields remain. A later release may append fields to a message: earlier
+     * releases ignore them, and a reader uses this method to check whether they were sent.
+     */
+    public boolean hasMore() {
+        return buffer.hasRemaining();
+    }
+
+    /** Reads a {@linkplain PacketWriter#section section}, whose unread fields are skipped. */
+    public PacketReader section() {
+        return new PacketReader(bytes(), 0);
+    }
+
     private int length() {
         int length = integer();
         require(length >= 0 && length <= buffer.remaining());

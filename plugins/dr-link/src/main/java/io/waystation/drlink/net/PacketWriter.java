@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Encodes a request or response of the link protocol in big-endian byte order. Not thread-safe. */
 public final class PacketWriter {
@@ -37,6 +38,16 @@ public final class PacketWriter {
         number(values.size());
         values.forEach(value -> element.accept(this, value));
         return this;
+    }
+
+    /**
+     * Appends fields with their total length, so that a later release can add fields to a value
+     * that is not at the end of its message.
+     */
+    public PacketWriter section(Consumer<PacketWriter> fields) {
+        PacketWriter section = new PacketWriter();
+        fields.accept(section);
+        return bytes(section.content());
     }
 
     /**
