@@ -79,6 +79,40 @@ public interface SiteAuthority {
     void permitReads(int epoch, long untilNs);
 
     /**
+     * Reports the end of the log that the mirror site has committed. A synchronous primary then
+     * acknowledges and delivers the records up to that point. The report is ignored unless the
+     * epoch is current and a waiting record has that end position and checksum. It is also dropped
+     * if the group is overloaded, so repeat it at every contact with the mirror.
+     *
+     * @param epoch the number of this site's current epoch
+     */
+    default void confirm(int epoch, LogPoint mirrored) {}
+
+    /**
+     * Makes the log synchronous: every later record is acknowledged and delivered only after {@link
+     * #confirm}. The mode is a log record, so it survives restarts, new masters and new epochs,
+     * until {@link #waiveMirror} ends it. This site must be the primary, and both sites must be at
+     * feature level 3.
+     *
+     * @param epoch the expected number of the current site epoch
+     * @return the end of the record. Once the mirror's log reaches it, a failover loses nothing
+     */
+    default CompletableFuture<LogPoint> requireMirror(int epoch) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("requireMirror"));
+    }
+
+    /**
+     * Makes the log asynchronous, and releases the records that wait for the mirror site. The
+     * caller must first ensure that the mirror is no longer considered complete. This site must be
+     * the primary.
+     *
+     * @param epoch the expected number of the current site epoch
+     */
+    default CompletableFuture<LogPoint> waiveMirror(int epoch) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("waiveMirror"));
+    }
+
+    /**
      * Refuses new writes for the given duration. The future completes with the end of the log once
      * the writes in flight are committed. A new epoch or a new master ends the pause.
      */
