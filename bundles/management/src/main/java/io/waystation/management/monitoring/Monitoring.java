@@ -155,6 +155,13 @@ public final class Monitoring {
         String group = link.group().value();
         values.set(Metric.DR_MIRRORING, group, link.state().equals("mirroring") ? 1 : 0);
         values.set(Metric.DR_EPOCH, group, link.epoch());
+        DisasterRecovery.Protection protection = link.protection();
+        values.set(Metric.DR_SYNC_CONFIGURED, group, protection.mode().equals("sync") ? 1 : 0);
+        values.set(
+                Metric.DR_SYNC_IN_FORCE,
+                group,
+                List.of("sync", "refusing").contains(protection.modeInForce()) ? 1 : 0);
+        values.set(Metric.DR_FAILOVER_LOSSLESS, group, protection.isLossless() ? 1 : 0);
         if (link.lag().bytes() >= 0) {
             values.set(Metric.DR_LAG_MESSAGES, group, (double) link.lag().messages());
             values.set(Metric.DR_LAG_BYTES, group, (double) link.lag().bytes());

@@ -25,6 +25,7 @@ final class AlarmFindings {
                     "VOTER_SUPERSEDED",
                     "DR_LAG",
                     "DR_LINK",
+                    "DR_NOT_SYNC",
                     "DR_SETTINGS",
                     "DUPLICATE_NODE",
                     "FILE_DAMAGED",

@@ -50,7 +50,11 @@ final class Remedies {
             case "DR_SPLIT_BRAIN" ->
                     "Move one site's copy to its quarantine with 'waystation dr reseed --site SITE --group %s'."
                             .formatted(group);
-            case "DR_LINK", "DR_LAG", "DR_FAILOVER", "DR_SETTINGS" -> "See 'waystation dr status'.";
+            case "DR_WRITES_REFUSED" ->
+                    "Restore the mirror site, or run 'waystation dr set mirrorLoss.%s=continue'."
+                            .formatted(group);
+            case "DR_LINK", "DR_LAG", "DR_NOT_SYNC", "DR_FAILOVER", "DR_SETTINGS" ->
+                    "See 'waystation dr status'.";
             case "ELECTED_WITHOUT_REPLICA" ->
                     "If that node is lost, run 'waystation broker-group remove-replica %s NODE'."
                             .formatted(group);

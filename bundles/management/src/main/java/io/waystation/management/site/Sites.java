@@ -39,7 +39,8 @@ public final class Sites {
 
     /**
      * The state of one broker group's disaster-recovery link, copied from {@link
-     * DisasterRecovery.LinkState}. An unknown lag is -1.
+     * DisasterRecovery.LinkState} and its {@link DisasterRecovery.Protection}. An unknown lag is
+     * -1.
      */
     public record Link(
             String group,
@@ -50,7 +51,12 @@ public final class Sites {
             long lagMessages,
             long lagBytes,
             double lagSeconds,
-            String detail) {
+            String detail,
+            String mode,
+            String modeInForce,
+            String failoverLoss,
+            long failoverLostMessages,
+            String failoverDetail) {
         static Link of(DisasterRecovery.LinkState link) {
             DisasterRecovery.Lag lag = link.lag();
             return new Link(
@@ -62,7 +68,12 @@ public final class Sites {
                     lag.messages(),
                     lag.bytes(),
                     lag.millis() < 0 ? -1 : lag.millis() / 1000.0,
-                    link.detail());
+                    link.detail(),
+                    link.protection().mode(),
+                    link.protection().modeInForce(),
+                    link.protection().loss(),
+                    link.protection().lostMessages(),
+                    link.protection().detail());
         }
     }
 

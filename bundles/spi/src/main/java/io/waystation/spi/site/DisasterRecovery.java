@@ -25,6 +25,34 @@ public interface DisasterRecovery {
     }
 
     /**
+     * How well a broker group is protected against the loss of its primary site.
+     *
+     * @param mode the configured mode: {@code async} or {@code sync}
+     * @param modeInForce what the primary does, or last reported: {@code async}; {@code
+     *     catching-up} while it already waits for a mirror that is not yet known to be complete;
+     *     {@code sync}; {@code refusing} while it refuses writes because the mirror is lost; or
+     *     {@code unknown}
+     * @param loss whether a failover now would lose acknowledged writes: {@code none}, which is
+     *     reported only with proof, {@code some} or {@code unknown}
+     * @param lostMessages the number of messages that the mirror lacked at the last contact if
+     *     {@code loss} is {@code some}; 0 if it is {@code none}; otherwise -1
+     * @param detail complete sentences that give the reason for {@code loss}, and say why the
+     *     configured mode is not in force
+     */
+    record Protection(
+            String mode, String modeInForce, String loss, long lostMessages, String detail) {
+        /** The protection of a group whose link does not report it. */
+        public static final Protection UNKNOWN =
+                new Protection(
+                        "async", "unknown", "unknown", -1, "The link cannot estimate the loss.");
+
+        /** Returns whether a failover now is proven to lose no acknowledged write. */
+        public boolean isLossless() {
+            return loss.equals("none");
+        }
+    }
+
+    /**
      * The state of the disaster-recovery link for one broker group.
      *
      * @param state {@code unlinked}, {@code mirroring}, {@code seeding}, {@code disconnected} or
@@ -40,7 +68,20 @@ public interface DisasterRecovery {
             int epoch,
             String state,
             Lag lag,
-            String detail) {}
+            String detail,
+            Protection protection) {
+        /** Creates a state whose protection is unknown. */
+        public LinkState(
+                GroupName group,
+                String primary,
+                String mirror,
+                int epoch,
+                String state,
+                Lag lag,
+                String detail) {
+            this(group, primary, mirror, epoch, state, lag, detail, Protection.UNKNOWN);
+        }
+    }
 
     /**
      * The result of a switchover or failover.

@@ -84,14 +84,14 @@ final class DrSettings {
                             "Overrides dr.mirrorLoss for the listed groups."),
                     Setting.node(
                             "dr.mirrorTimeoutMs",
-                            new Whole(500, 600_000),
+                            new Whole(1_000, 600_000),
                             5_000,
                             "How long a sync group waits for its mirror before the mirror counts as"
                                     + " lost."),
                     Setting.node(
                             "dr.leaseMs",
-                            new Whole(500, 600_000),
-                            10_000,
+                            new Whole(1_000, 10_000),
+                            3_500,
                             "Duration of the lease under which the primary writes if there is a"
                                     + " witness. An automatic failover takes a little longer."),
                     Setting.node(
