@@ -11,6 +11,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteGroup;
 
@@ -28,26 +29,31 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     private static final long SETTINGS_INTERVAL_MS = 2_000;
     private static final long WRITABLE_TIMEOUT_MS = 15_000;
 
-    private final LinkOptions options;
     private final LinkHost host;
+    private final LinkKeys keys;
     private final Topology topology;
     private final Bandwidth bandwidth;
     private final LinkServer server;
     private final IsolationMonitor isolation;
-    private final Workers pollers = new Workers();
-    private final Workers scanner = new Workers();
     private final Map<GroupName, GroupLink> links = new ConcurrentHashMap<>();
+    private final Object scanLock = new Object();
+    private volatile LinkOptions options;
+
+    // These threads run while the same two sites are paired.
+    private volatile Workers scanner = new Workers();
+    private Workers settingsFollower = new Workers();
 
     /**
-     * Opens the disaster-recovery link's port and starts the link.
+     * Opens the disaster-recovery link's port, and starts the link if the site is paired.
      *
-     * @throws WaystationException ({@code ERROR}) if the port cannot be opened
+     * @throws WaystationException ({@code ERROR}) if the port cannot be opened or there is no key
      */
-    public DrLink(LinkOptions options, LinkKeys keys, LinkHost host) {
+    public DrLink(LinkOptions options, LinkHost host) {
         this.options = options;
         this.host = host;
-        topology = new Topology(options, keys);
-        isolation = new IsolationMonitor(options, topology, host);
+        keys = LinkKeys.of(options.configuration().keys());
+        topology = new Topology(keys);
+        isolation = new IsolationMonitor(this::options, topology, host);
         bandwidth = new Bandwidth(options.limits().bytesPerSecond());
         SiteVoter voter =
                 new SiteVoter(
@@ -59,36 +65,88 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                         options.bind(),
                         keys,
                         new LinkRequests(
-                                        options,
+                                        this::options,
                                         host,
                                         voter,
                                         new GroupLogIds(options.votes()),
                                         links)
                                 ::handle);
-        if (!options.site().equals(LinkOptions.WITNESS)) {
+        topology.configure(options);
+        startPair();
+    }
+
+    private LinkOptions options() {
+        return options;
+    }
+
+    /**
+     * Applies a changed site configuration. The port stays open. Leases and transfers continue
+     * unless the change ends the pair, or removes their group or node.
+     */
+    public synchronized void reconfigure(LinkOptions next) {
+        keys.replace(next.configuration().keys());
+        bandwidth.limit(next.limits().bytesPerSecond());
+        boolean isSamePair = options.isSamePair(next);
+        if (!isSamePair) {
+            stopPair();
+        }
+        topology.configure(next);
+        options = next;
+        if (isSamePair) {
             scan();
-            scanner.repeat("dr-groups", SCAN_INTERVAL_MS, this::scan);
-            topology.start(pollers);
-            scanner.repeat("dr-isolation", SCAN_INTERVAL_MS, isolation::step);
-            if (options.witness() == null) {
-                scanner.repeat(
-                        "dr-followed",
-                        FOLLOWED_INTERVAL_MS,
-                        new FollowedEpochs(options, topology)::record);
-            }
-            pollers.repeat(
-                    "dr-settings",
-                    SETTINGS_INTERVAL_MS,
-                    new SettingsFollower(host, topology, links)::step);
+        } else {
+            startPair();
+        }
+    }
+
+    private synchronized void startPair() {
+        if (!options.configuration().isPaired()) {
+            return;
+        }
+        scan();
+        scanner = new Workers();
+        scanner.repeat("dr-groups", SCAN_INTERVAL_MS, this::scan);
+        scanner.repeat("dr-isolation", SCAN_INTERVAL_MS, isolation::step);
+        scanner.repeat("dr-followed", FOLLOWED_INTERVAL_MS, this::recordFollowedEpochs);
+        settingsFollower = new Workers();
+        settingsFollower.repeat(
+                "dr-settings",
+                SETTINGS_INTERVAL_MS,
+                new SettingsFollower(host, topology, links)::step);
+    }
+
+    private synchronized void stopPair() {
+        scanner.close();
+        isolation.set(false);
+        settingsFollower.stop();
+        links.values().forEach(link -> link.context().workers().stop());
+        topology.close();
+        settingsFollower.close();
+        links.values().forEach(GroupLink::close);
+        links.clear();
+    }
+
+    private void recordFollowedEpochs() {
+        if (options.witness() == null) {
+            new FollowedEpochs(options, topology).record();
         }
     }
 
     /**
-     * Starts a {@link GroupLink} for each replica that was added to this node, and stops it for
-     * each replica that was removed.
+     * Starts a {@link GroupLink} for each replica of a mirrored group on this node, and stops the
+     * others.
      */
     private void scan() {
-        List<SiteGroup> current = host.groups().list();
+        synchronized (scanLock) {
+            SiteConfiguration configuration = options.configuration();
+            follow(
+                    host.groups().list().stream()
+                            .filter(group -> configuration.links(group.name()))
+                            .toList());
+        }
+    }
+
+    private void follow(List<SiteGroup> current) {
         for (GroupLink link : List.copyOf(links.values())) {
             if (!current.contains(link.context().group())) {
                 links.remove(link.context().name());
@@ -102,7 +160,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
                             new GroupLink(
                                     new LinkContext(
                                             group,
-                                            options,
+                                            this::options,
                                             topology,
                                             bandwidth,
                                             new MirrorProgress(),
@@ -114,7 +172,8 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     @Override
     public List<DisasterRecovery.LinkState> status() {
         Check.input(
-                !options.sites().isEmpty(), "This node is the witness; ask a node of either site");
+                !options.configuration().isWitness(),
+                "This node is the witness; ask a node of either site");
         topology.refresh();
         return lastStatus();
     }
@@ -214,13 +273,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
 
     @Override
     public void close() {
-        scanner.close();
-        isolation.set(false);
-        pollers.stop();
-        links.values().forEach(link -> link.context().workers().stop());
         server.close();
-        topology.close();
-        pollers.close();
-        links.values().forEach(GroupLink::close);
+        stopPair();
     }
 }

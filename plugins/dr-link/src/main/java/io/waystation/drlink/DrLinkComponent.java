@@ -1,13 +1,15 @@
 package io.waystation.drlink;
 
-import io.waystation.drlink.net.LinkKeys;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.health.DiskHealth;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SharedSettings;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.site.SiteKeys;
+import io.waystation.spi.tls.TlsFiles;
 import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -22,13 +24,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The OSGi component that runs the disaster-recovery link if the node's settings configure one.
@@ -40,13 +38,6 @@ import java.util.concurrent.TimeUnit;
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DrLinkComponent {
-    /**
-     * The duration of a site lease, which permits the primary site to accept writes. It is much
-     * longer than a master election within a site. It is not configurable, because all nodes must
-     * use the same value.
-     */
-    private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(10);
-
     private final @Nullable DrLink link;
     private final @Nullable ServiceRegistration<DisasterRecovery> registration;
 
@@ -80,6 +71,8 @@ public final class DrLinkComponent {
 
         String[] dr_nodes();
 
+        String[] dr_groups();
+
         String[] dr_witness();
 
         int dr_port();
@@ -104,15 +97,16 @@ public final class DrLinkComponent {
             return;
         }
         Path data = Path.of(settings.data_folder());
-        LinkKeys keys =
-                LinkKeys.watch(
-                        transport.tls(),
-                        data.resolveSibling(settings.dr_tls_keystore()),
-                        data.resolveSibling(settings.dr_tls_passwordFile()));
+        SiteKeys keys =
+                SiteKeys.of(
+                        new TlsFiles(
+                                        data.resolveSibling(settings.dr_tls_keystore()),
+                                        null,
+                                        data.resolveSibling(settings.dr_tls_passwordFile()))
+                                .read("dr.tls.keystore"));
         link =
                 new DrLink(
-                        options(settings),
-                        keys,
+                        options(settings, keys),
                         new LinkHost(
                                 settings.node_zone(),
                                 this::replicas,
@@ -132,31 +126,23 @@ public final class DrLinkComponent {
         return current == null ? List.of() : current.list();
     }
 
-    private static LinkOptions options(Settings settings) {
-        Map<String, List<InetSocketAddress>> sites = new TreeMap<>();
-        for (String node : settings.dr_nodes()) {
-            String[] parts = node.split("@", 2);
-            sites.computeIfAbsent(parts[0], site -> new ArrayList<>()).add(address(parts[1]));
-        }
+    private static LinkOptions options(Settings settings, SiteKeys keys) {
         return new LinkOptions(
                 new NodeId(settings.node_id()),
-                settings.dr_site(),
                 new InetSocketAddress(settings.bind_address(), settings.dr_port()),
-                sites,
-                settings.dr_witness().length == 0 ? null : address(settings.dr_witness()[0]),
                 Path.of(settings.data_folder(), "dr-votes"),
-                new LinkOptions.Limits(
-                        settings.dr_lag_bytesMax(),
-                        LinkOptions.LagAction.valueOf(
-                                settings.dr_lag_action().toUpperCase(Locale.ROOT)),
-                        settings.dr_bandwidth_bytesPerSecond(),
-                        LEASE_NS));
-    }
-
-    private static InetSocketAddress address(String endpoint) {
-        int colon = endpoint.lastIndexOf(':');
-        return InetSocketAddress.createUnresolved(
-                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+                SiteConfiguration.NONE
+                        .withKeys(keys)
+                        .with(
+                                Map.of(
+                                        "site", settings.dr_site(),
+                                        "groups", String.join(",", settings.dr_groups()),
+                                        "nodes", String.join(",", settings.dr_nodes()),
+                                        "witness", String.join(",", settings.dr_witness()),
+                                        "lag.bytesMax", "" + settings.dr_lag_bytesMax(),
+                                        "lag.action", settings.dr_lag_action(),
+                                        "bandwidth.bytesPerSecond",
+                                                "" + settings.dr_bandwidth_bytesPerSecond())));
     }
 
     @Deactivate

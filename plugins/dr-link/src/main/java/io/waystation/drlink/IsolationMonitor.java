@@ -3,6 +3,8 @@ package io.waystation.drlink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.function.Supplier;
+
 /**
  * Detects that this node is isolated, meaning that neither the witness nor the other site has
  * responded for one lease period. The node's name server then stops serving routes, because the
@@ -11,12 +13,12 @@ import org.slf4j.LoggerFactory;
 final class IsolationMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(IsolationMonitor.class);
 
-    private final LinkOptions options;
+    private final Supplier<LinkOptions> options;
     private final Topology topology;
     private final LinkHost host;
     private boolean isIsolated;
 
-    IsolationMonitor(LinkOptions options, Topology topology, LinkHost host) {
+    IsolationMonitor(Supplier<LinkOptions> options, Topology topology, LinkHost host) {
         this.options = options;
         this.topology = topology;
         this.host = host;
@@ -25,9 +27,9 @@ final class IsolationMonitor {
     void step() {
         long unreachableNs =
                 Math.min(
-                        topology.unreachableNs(options.peerSite()),
+                        topology.unreachableNs(options.get().peerSite()),
                         topology.unreachableNs(LinkOptions.WITNESS));
-        set(options.witness() != null && unreachableNs > options.limits().leaseNs());
+        set(options.get().witness() != null && unreachableNs > options.get().limits().leaseNs());
     }
 
     void set(boolean isolated) {
@@ -38,7 +40,7 @@ final class IsolationMonitor {
                                     + " routes"
                             : "No longer isolated from site {} and the witness: this name server"
                                     + " serves routes",
-                    options.peerSite());
+                    options.get().peerSite());
         }
         isIsolated = isolated;
         host.routes().get().ifPresent(routes -> routes.setIsolated(isolated));

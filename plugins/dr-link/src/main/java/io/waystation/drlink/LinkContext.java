@@ -10,16 +10,22 @@ import io.waystation.spi.site.SiteStatus;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The dependencies that are shared by the components of one replica's disaster-recovery link. */
 record LinkContext(
         SiteGroup group,
-        LinkOptions options,
+        Supplier<LinkOptions> currentOptions,
         Topology topology,
         Bandwidth bandwidth,
         MirrorProgress mirror,
         Workers workers,
         BooleanSupplier isDiskStalled) {
+    /** Returns the current options. They can change between two calls, but the two sites do not. */
+    LinkOptions options() {
+        return currentOptions.get();
+    }
+
     GroupName name() {
         return group.name();
     }
@@ -35,14 +41,14 @@ record LinkContext(
 
     /** Returns the group's master at the other site, or empty if it is not reachable. */
     Optional<ReplicaView> peer() {
-        return topology.master(options.peerSite(), name());
+        return topology.master(options().peerSite(), name());
     }
 
     ReplicaView requirePeer() {
-        return topology.requireMaster(options.peerSite(), name());
+        return topology.requireMaster(options().peerSite(), name());
     }
 
     Optional<ReplicaView> lastKnownPeer() {
-        return topology.lastKnown(options.peerSite(), name());
+        return topology.lastKnown(options().peerSite(), name());
     }
 }

@@ -19,13 +19,14 @@ import io.waystation.spi.site.SharedSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Handles the requests that other nodes send through {@link RemoteNode}. Thread-safe; its methods
  * block.
  */
 record LinkRequests(
-        LinkOptions options,
+        Supplier<LinkOptions> currentOptions,
         LinkHost host,
         SiteVoter voter,
         GroupLogIds logIds,
@@ -61,12 +62,22 @@ record LinkRequests(
         }
     }
 
+    private LinkOptions options() {
+        return currentOptions.get();
+    }
+
+    /** The mirror may take over once this is true, so the broker must enforce the lease first. */
+    private boolean hasWitness() {
+        return options().witness() != null
+                && links.values().stream().allMatch(link -> link.context().group().requiresLease());
+    }
+
     private NodeReport report() {
         return new NodeReport(
-                options.site(),
-                options.node(),
+                options().site(),
+                options().node(),
                 host.zone(),
-                options.witness() != null,
+                hasWitness(),
                 links.values().stream().map(GroupLink::report).toList());
     }
 
@@ -88,7 +99,8 @@ record LinkRequests(
         GroupLink link = links.get(group);
         if (link == null) {
             throw new WaystationException(
-                    Category.RETRY, "Node " + options.node() + " has no replica of group " + group);
+                    Category.RETRY,
+                    "Node " + options().node() + " has no replica of group " + group);
         }
         return link;
     }

@@ -44,29 +44,43 @@ final class Topology implements AutoCloseable {
     private static final Comparator<ReplicaView> BY_PROGRESS =
             Comparator.comparingLong(replica -> replica.status().committed().position());
 
-    private final List<Peer> peers = new ArrayList<>();
+    private final LinkKeys keys;
+    private volatile List<Peer> peers = List.of();
 
-    Topology(LinkOptions options, LinkKeys keys) {
+    Topology(LinkKeys keys) {
+        this.keys = keys;
+    }
+
+    /**
+     * Starts and stops polling nodes according to the options. A node that stays keeps its
+     * connections and its last report. Calls must not overlap.
+     */
+    void configure(LinkOptions options) {
+        List<Peer> next = new ArrayList<>();
         options.sites()
                 .forEach(
                         (site, addresses) ->
-                                addresses.forEach(
-                                        address ->
-                                                peers.add(
-                                                        new Peer(
-                                                                site,
-                                                                new LinkClient(address, keys)))));
+                                addresses.forEach(address -> next.add(peer(site, address))));
         InetSocketAddress witness = options.witness();
         if (witness != null) {
-            peers.add(new Peer(LinkOptions.WITNESS, new LinkClient(witness, keys)));
+            next.add(peer(LinkOptions.WITNESS, witness));
         }
+        replace(next);
     }
 
-    void start(Workers workers) {
-        peers.forEach(
-                peer ->
-                        workers.repeat(
-                                "dr-poll-" + peer.remote.client(), POLL_INTERVAL_MS, peer::poll));
+    private Peer peer(String site, InetSocketAddress address) {
+        return peersAt(site)
+                .filter(known -> known.address.equals(address))
+                .findFirst()
+                .orElseGet(() -> new Peer(site, address, new LinkClient(address, keys)).start());
+    }
+
+    private void replace(List<Peer> next) {
+        List<Peer> removed = peers.stream().filter(peer -> !next.contains(peer)).toList();
+        peers = List.copyOf(next);
+        removed.forEach(peer -> peer.poller.stop());
+        removed.forEach(peer -> peer.remote.client().close());
+        removed.forEach(peer -> peer.poller.close());
     }
 
     /**
@@ -175,24 +189,33 @@ final class Topology implements AutoCloseable {
                 .filter(replica -> replica.group().name().equals(group));
     }
 
+    /** Forgets all nodes, and aborts the requests to them. */
     @Override
     public void close() {
-        peers.forEach(peer -> peer.remote.client().close());
+        replace(List.of());
     }
 
     private static final class Peer implements SiteQuorum.Member {
         private final String site;
+        private final InetSocketAddress address;
         private final RemoteNode remote;
+        private final Workers poller = new Workers();
         private @Nullable NodeReport report;
         private String failure;
         private volatile boolean hasTimedOut;
         private long polledNs = System.nanoTime();
         private volatile long reportedNs = polledNs;
 
-        Peer(String site, LinkClient client) {
+        Peer(String site, InetSocketAddress address, LinkClient client) {
+            this.address = address;
             this.site = site;
             this.remote = new RemoteNode(client);
             this.failure = "No response from " + client + " yet";
+        }
+
+        Peer start() {
+            poller.repeat("dr-poll-" + remote.client(), POLL_INTERVAL_MS, this::poll);
+            return this;
         }
 
         void poll() {

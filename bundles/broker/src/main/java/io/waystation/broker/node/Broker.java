@@ -123,7 +123,7 @@ public final class Broker implements AutoCloseable {
 
             GroupSetup setup = options.groupSetup(storeHost, () -> ReplicaDisks.usageOf(directory));
             engine = new GroupEngine(setup, store, environment, executor, listeners());
-            engine.site().fence().configure(node.site().of(options.group()));
+            engine.site().fence().configure(node.siteSetup(options.group()));
             routes = new RoutePublisher(node.routes(), options, port, engine, clock);
             services = new ClientServices(options, node, engine, storeHost, readers, timers);
             if (isRestored) {

@@ -1,6 +1,5 @@
 package io.waystation.broker.node;
 
-import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.broker.replica.NodeQuarantine;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.scrub.Scrubber;
@@ -14,6 +13,7 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.store.GroupStoreProvider;
@@ -38,7 +38,6 @@ import org.slf4j.event.Level;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -109,7 +108,7 @@ public final class BrokerComponent {
                                 transport.features(),
                                 transport.clock()),
                         threads,
-                        site(settings, protection));
+                        () -> site(settings, protection));
         try {
             GroupLayout layout = new GroupLayout(settings, topology, transport.features());
             groups = new NodeGroups(new HostedGroups(settings, layout), node, this::ready);
@@ -125,12 +124,7 @@ public final class BrokerComponent {
                                 SCRUB_IDLE_MS),
                         this::scrubTargets,
                         node.environment());
-        SiteGroups replicas =
-                () ->
-                        groups.all().stream()
-                                .map(HostedGroup::site)
-                                .filter(group -> node.site().links(group.name()))
-                                .toList();
+        SiteGroups replicas = () -> groups.all().stream().map(HostedGroup::site).toList();
         sites = context.registerService(SiteGroups.class, replicas, null);
         health =
                 context.registerService(
@@ -156,15 +150,15 @@ public final class BrokerComponent {
                 .toList();
     }
 
-    private static SiteSetup site(BrokerSettings settings, ProtectionSettings protection) {
-        boolean hasPeer = settings.dr_nodes().length > 0;
-        return new SiteSetup(
-                settings.dr_site(),
-                hasPeer ? settings.dr_primary() : settings.dr_site(),
-                hasPeer,
-                settings.dr_startupWaitMs(),
-                settings.dr_witness().length > 0,
-                Set.copyOf(List.of(protection.dr_groups())));
+    private static SiteConfiguration site(BrokerSettings settings, ProtectionSettings protection) {
+        return SiteConfiguration.NONE.with(
+                Map.of(
+                        "site", settings.dr_site(),
+                        "primary", settings.dr_primary(),
+                        "nodes", String.join(",", settings.dr_nodes()),
+                        "witness", String.join(",", settings.dr_witness()),
+                        "groups", String.join(",", protection.dr_groups()),
+                        "startupWaitMs", Long.toString(settings.dr_startupWaitMs())));
     }
 
     /**

@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -119,6 +120,16 @@ public final class HostedGroup implements AutoCloseable {
     /** Returns the interface through which disaster-recovery mirroring accesses this replica. */
     public SiteGroup site() {
         return site;
+    }
+
+    /**
+     * Applies a change of the site's configuration to the open broker. The future completes once
+     * the change is enforced.
+     */
+    public CompletableFuture<?> applySite() {
+        return engine().<CompletableFuture<?>>map(
+                        engine -> engine.site().reconfigure(() -> node.siteSetup(options.group())))
+                .orElse(CompletableFuture.completedFuture(true));
     }
 
     /** Returns why the group is stopped on this node, or null if it runs. */
@@ -320,6 +331,8 @@ public final class HostedGroup implements AutoCloseable {
             return false;
         }
         broker = next;
+        // The site's configuration may have changed while the broker was being opened.
+        var unused = applySite();
         strategies.forEach(next::attach);
         LOG.info("Group {} is open again", options.group());
         return true;

@@ -188,6 +188,8 @@ final class NodeGroups implements AutoCloseable {
         HostedGroup group = new HostedGroup(options, node, endpoint -> ready(name, endpoint));
         group.onHealthChange(() -> healthListener.run());
         groups.put(name, group);
+        // The site's configuration may have changed while the group was being opened.
+        var unused = group.applySite();
     }
 
     private void ready(GroupName group, String endpoint) {

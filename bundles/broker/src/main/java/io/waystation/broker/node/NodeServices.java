@@ -1,11 +1,13 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.spi.GroupName;
 import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.transport.NodeTransport;
@@ -14,10 +16,13 @@ import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RequestRouter;
 import io.waystation.wire.net.TlsOptions;
 
+import java.util.function.Supplier;
+
 /**
  * The services that all broker groups of a node share.
  *
  * @param clientZones resolves the zone of a client; an unknown zone has an empty name
+ * @param site supplies the current configuration; see {@link HostedGroup#applySite}
  * @param threads the shared thread pools; their creator closes them after the brokers
  */
 public record NodeServices(
@@ -29,7 +34,7 @@ public record NodeServices(
         MastershipProvider controllers,
         NodeEnvironment environment,
         NodeThreads threads,
-        SiteSetup site) {
+        Supplier<SiteConfiguration> site) {
     /** Creates the services of a node without disaster recovery. */
     public NodeServices(
             GroupStoreProvider stores,
@@ -49,7 +54,11 @@ public record NodeServices(
                 controllers,
                 environment,
                 threads,
-                SiteSetup.NONE);
+                () -> SiteConfiguration.NONE);
+    }
+
+    SiteSetup siteSetup(GroupName group) {
+        return SiteSetup.of(site.get(), group);
     }
 
     TlsOptions tls() {

@@ -74,7 +74,12 @@ final class HostedLogSource implements LogSource, TrimHold {
     @Override
     public long firstNeeded(long trimPosition, boolean isDiskPressure) {
         boolean isLinked =
-                access.find().filter(replica -> replica.state().epoch().isLinked()).isPresent();
+                access.find()
+                        .filter(
+                                replica ->
+                                        replica.site().fence().setup().hasPeer()
+                                                && replica.state().epoch().isLinked())
+                        .isPresent();
         return isLinked && !isDiskPressure ? retainedPosition : trimPosition;
     }
 

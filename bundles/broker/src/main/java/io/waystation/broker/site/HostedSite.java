@@ -70,9 +70,7 @@ public final class HostedSite implements SiteGroup {
 
     /** Registers a newly opened broker. Call it before a strategy is attached. */
     public void opened(OpenReplica replica) {
-        if (replica.site().fence().setup().hasPeer()) {
-            replica.trimHolds().put("the mirror site", source);
-        }
+        replica.trimHolds().put("the mirror site", source);
         access.set(replica);
     }
 
@@ -97,6 +95,13 @@ public final class HostedSite implements SiteGroup {
     @Override
     public Optional<SiteStatus> status() {
         return access.find().map(replica -> replica.status(features.level().number()));
+    }
+
+    @Override
+    public boolean requiresLease() {
+        return access.find()
+                .map(replica -> replica.site().fence().setup().requiresLease())
+                .orElse(true);
     }
 
     @Override

@@ -78,6 +78,12 @@ public record SiteConfiguration(
     public static final SiteConfiguration NONE =
             new SiteConfiguration(0, Map.of(), SiteKeys.NONE, "", Map.of());
 
+    /**
+     * The configuration of a node that has lost or never had its copy, until the controller
+     * responds. Such a node serves no clients, because its site may be a mirror.
+     */
+    public static final SiteConfiguration UNKNOWN = NONE.withRevision(-1);
+
     /** Maps each setting that a group can override to the setting that lists the overrides. */
     private static final Map<String, String> OVERRIDES =
             Map.of(MODE, GROUP_MODES, MIRROR_LOSS, GROUP_MIRROR_LOSS);
@@ -236,6 +242,11 @@ public record SiteConfiguration(
     /** Returns this site's name; empty if it has never been paired. */
     public String site() {
         return text(SITE);
+    }
+
+    /** Returns false for {@link #UNKNOWN}. */
+    public boolean isKnown() {
+        return revision >= 0;
     }
 
     /** Returns whether this site has a link to another site. */

@@ -30,6 +30,14 @@ public interface SiteGroup {
      */
     Optional<SiteStatus> status();
 
+    /**
+     * Returns whether the replica serves clients only under a site lease. When a witness is added,
+     * this becomes true a moment after the link has learned of it.
+     */
+    default boolean requiresLease() {
+        return true;
+    }
+
     /** Returns read access to the committed log. */
     LogSource source();
 

@@ -1,51 +1,112 @@
 package io.waystation.drlink.net;
 
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.site.SiteKeys;
 import io.waystation.spi.tls.TlsContexts;
 import io.waystation.spi.tls.TlsFiles;
+import io.waystation.spi.tls.TlsIdentity;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509TrustManager;
 
 /** The TLS key and the trusted certificates of the disaster-recovery link. Thread-safe. */
 public final class LinkKeys {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkKeys.class);
     private static final String PROTOCOL = "TLSv1.3";
 
-    private final SSLContext context;
+    private volatile Current current;
 
-    private LinkKeys(SSLContext context) {
-        this.context = context;
+    /** The certificate chain of the other end of each connection. Guarded by itself. */
+    private final Map<Socket, X509Certificate[]> connections = new WeakHashMap<>();
+
+    private record Current(SiteKeys keys, SSLContext context, X509TrustManager trust) {
+        static Current of(SiteKeys keys) {
+            Optional<TlsIdentity> identity = Optional.of(keys.identity());
+            List<X509Certificate> trusted = keys.trusted();
+            X509TrustManager trust = TlsContexts.trustManager(() -> trusted);
+            return new Current(keys, TlsContexts.create(() -> identity, trust), trust);
+        }
+
+        boolean trusts(X509Certificate[] chain) {
+            try {
+                trust.checkClientTrusted(chain, "UNKNOWN");
+                return true;
+            } catch (CertificateException e) {
+                return false;
+            }
+        }
+    }
+
+    private LinkKeys(SiteKeys keys) {
+        current = Current.of(keys);
     }
 
     /**
-     * Loads a PEM, PKCS #12 or JKS file once.
+     * Uses the given keys. The nodes can either share one key, or use keys that a dedicated
+     * certificate authority has signed.
+     *
+     * @throws WaystationException ({@code ERROR}) if there is no key
+     */
+    public static LinkKeys of(SiteKeys keys) {
+        return new LinkKeys(keys);
+    }
+
+    /**
+     * Loads a PEM, PKCS #12 or JKS file.
      *
      * @param passwordFile a file whose first line is the password of the store and the key
      * @throws WaystationException ({@code ERROR}) if the store is unreadable or has no key
      */
     public static LinkKeys load(Path keyStore, Path passwordFile) {
-        return watch(NodeTls.disabled(), keyStore, passwordFile);
+        return of(SiteKeys.of(new TlsFiles(keyStore, null, passwordFile).read("dr.tls.keystore")));
     }
 
     /**
-     * Loads the keys like {@link #load}, and reloads them when the file changes. Only the
-     * certificates in the file are trusted, including the node's own certificate. The nodes can
-     * therefore either share one key, or use keys that a dedicated certificate authority has
-     * signed.
+     * Uses other keys for new connections, and closes the connections whose other end is no longer
+     * trusted. Calls must not overlap.
      */
-    public static LinkKeys watch(NodeTls tls, Path keyStore, Path passwordFile) {
-        Supplier<TlsFiles.Content> files =
-                tls.watch("dr.tls.keystore", new TlsFiles(keyStore, null, passwordFile));
-        return new LinkKeys(
-                TlsContexts.create(
-                        () -> Optional.of(files.get().identity()), () -> files.get().trusted()));
+    public void replace(SiteKeys keys) {
+        if (keys.equals(current.keys)) {
+            return;
+        }
+        // A new context has no cached sessions, which could be resumed without a certificate.
+        Current next = Current.of(keys);
+        Map<Socket, X509Certificate[]> open;
+        synchronized (connections) {
+            current = next;
+            open = new HashMap<>(connections);
+        }
+        open.forEach(
+                (socket, chain) -> {
+                    if (!next.trusts(chain)) {
+                        close(socket);
+                    }
+                });
+    }
+
+    private static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("Failed to close a connection", e);
+        }
     }
 
     /**
@@ -53,9 +114,11 @@ public final class LinkKeys {
      */
     SSLSocket secure(Socket socket, boolean isClient) throws IOException {
         socket.setTcpNoDelay(true);
+        Current used = current;
         SSLSocket secured =
                 (SSLSocket)
-                        context.getSocketFactory()
+                        used.context
+                                .getSocketFactory()
                                 .createSocket(
                                         socket,
                                         socket.getInetAddress().getHostAddress(),
@@ -65,6 +128,16 @@ public final class LinkKeys {
         secured.setNeedClientAuth(!isClient);
         secured.setEnabledProtocols(new String[] {PROTOCOL});
         secured.startHandshake();
+        X509Certificate[] chain =
+                Stream.of(secured.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toArray(X509Certificate[]::new);
+        synchronized (connections) {
+            if (!used.equals(current) && !current.trusts(chain)) {
+                throw new SSLHandshakeException("The certificate is no longer trusted");
+            }
+            connections.put(socket, chain);
+        }
         return secured;
     }
 }

@@ -11,7 +11,7 @@ public final class Bandwidth {
 
     private static final int REQUESTS_PER_SECOND = 4;
 
-    private final long bytesPerSecond;
+    private long bytesPerSecond;
     private long paidUntilNs = System.nanoTime();
 
     /** Creates a rate limiter. A rate of 0 means unlimited. */
@@ -27,7 +27,15 @@ public final class Bandwidth {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(paidUntilNs - System.nanoTime()));
     }
 
-    int requestBytes() {
+    /** Changes the rate, and forgets any delay that the previous rate has caused. */
+    public synchronized void limit(long nextBytesPerSecond) {
+        if (nextBytesPerSecond != bytesPerSecond) {
+            bytesPerSecond = nextBytesPerSecond;
+            paidUntilNs = System.nanoTime();
+        }
+    }
+
+    synchronized int requestBytes() {
         return bytesPerSecond == 0
                 ? REQUEST_BYTES_MAX
                 : Math.clamp(bytesPerSecond / REQUESTS_PER_SECOND, 1, REQUEST_BYTES_MAX);

@@ -1,10 +1,10 @@
 package io.waystation.simulation.cluster;
 
 import io.waystation.broker.group.config.GroupSetup;
-import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
+import io.waystation.broker.node.SiteUpdate;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.RetainedStore;
@@ -12,6 +12,7 @@ import io.waystation.broker.replica.RetainedStores;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.drlink.DrLink;
 import io.waystation.drlink.LinkHost;
+import io.waystation.drlink.LinkOptions;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.GroupName;
@@ -25,6 +26,7 @@ import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteStatus;
@@ -44,7 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,7 +62,7 @@ final class LinkedSite implements AutoCloseable {
     final List<NodeId> nodes;
     final LocalNameServer nameServer = new LocalNameServer();
     final SingleVoterController controller;
-    SiteSetup setup;
+    volatile SiteConfiguration configuration = SiteConfiguration.NONE;
     GroupSetup.Retention retention = GroupSetup.Retention.FOREVER;
     ClusterFeatures features = ClusterFeatures.latest();
     long quarantineBytesMax = 64 << 20;
@@ -89,7 +91,40 @@ final class LinkedSite implements AutoCloseable {
                         .toList();
         network = new MemoryNetwork(Set.copyOf(nodes));
         controller = new SingleVoterController(GROUP, nodes);
-        setup = new SiteSetup(name, "a", true, TimeUnit.HOURS.toMillis(1), false);
+    }
+
+    /**
+     * Changes a setting, before the start or at run time. A number is not checked, so that a test
+     * can use a small limit.
+     *
+     * @param key as in {@code waystation dr set}, without {@code dr.}
+     */
+    void configure(String key, Object value) {
+        configure(
+                old -> {
+                    if (value instanceof String text) {
+                        return old.with(key, text);
+                    }
+                    Map<String, String> settings = new TreeMap<>(old.settings());
+                    settings.put("dr." + key, value.toString());
+                    return new SiteConfiguration(
+                            old.revision(), settings, old.keys(), old.pairingId(), old.progress());
+                });
+    }
+
+    /** Changes the configuration, and waits until the running links and brokers have applied it. */
+    void configure(UnaryOperator<SiteConfiguration> change) {
+        SiteConfiguration next = change.apply(configuration);
+        links.forEach((node, link) -> link.reconfigure(linkOptions(node, next)));
+        SiteUpdate.apply(
+                next,
+                () -> Stream.concat(groups.values().stream(), addedGroups.stream()).toList(),
+                () -> configuration = next);
+    }
+
+    private LinkOptions linkOptions(NodeId node, SiteConfiguration of) {
+        return new LinkOptions(
+                node, sites.address(node), sites.directory.resolve(node + "-votes"), of);
     }
 
     void start() {
@@ -115,8 +150,7 @@ final class LinkedSite implements AutoCloseable {
         links.put(
                 node,
                 new DrLink(
-                        sites.linkOptions(node, name),
-                        TwoSites.KEYS,
+                        linkOptions(node, configuration),
                         new LinkHost(
                                 "default",
                                 replicas,
@@ -164,7 +198,7 @@ final class LinkedSite implements AutoCloseable {
                                 new ThreadEnvironment(
                                         (task, failure) -> failure.printStackTrace(), features),
                                 threads,
-                                setup),
+                                () -> configuration),
                         endpoint -> {});
         List.of(
                         new SingleReplicationStrategy(),

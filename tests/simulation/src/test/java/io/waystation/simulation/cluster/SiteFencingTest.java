@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.site.SiteSetup;
-import io.waystation.drlink.LinkOptions;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.wire.RemotingCommand;
@@ -29,7 +28,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -60,7 +58,7 @@ class SiteFencingTest {
         assertRefused("Unknown site 'c'", () -> sites.b.link().switchover(GROUP, "c"));
         assertRefused("is not the primary", () -> sites.b.link().reseed(GROUP, "a"));
         sites.b.stop();
-        sites.b.setup = SiteSetup.NONE;
+        sites.b.configure(_ -> SiteConfiguration.NONE);
         sites.b.startBrokers();
         assertSendRefused(sites.b, "primary is site a");
         assertEquals(sites.a.status().committed(), sites.b.status().committed());
@@ -70,9 +68,8 @@ class SiteFencingTest {
 
     @Test
     void aGroupOutsideTheLinkIsWritableAtTheMirrorSite() throws Exception {
-        sites.b.setup =
-                new SiteSetup(
-                        "b", "a", true, sites.b.setup.startupWaitMs(), true, Set.of("another"));
+        sites.b.configure("groups", "another");
+        sites.b.configure("witness", "127.0.0.1:1");
         sites.b.startBrokers();
         assertEquals(sites.b.send("local", 2), sites.b.read());
     }
@@ -95,12 +92,12 @@ class SiteFencingTest {
 
     @Test
     void unrelatedLogIsReplacedOnlyByReseedAndIsRetained() throws Exception {
-        SiteSetup linked = sites.b.setup;
-        sites.b.setup = SiteSetup.NONE;
+        SiteConfiguration linked = sites.b.configuration;
+        sites.b.configure(_ -> SiteConfiguration.NONE);
         sites.b.startBrokers();
         sites.b.send("unrelated", 3);
         sites.b.stop();
-        sites.b.setup = linked;
+        sites.b.configure(_ -> linked);
         sites.a.start();
         sites.b.start();
         sites.a.send("primary", 3);
@@ -154,8 +151,8 @@ class SiteFencingTest {
 
     @Test
     void writesAreRefusedAtTheLagLimitUntilTheLinkResumes() throws Exception {
-        sites.limits =
-                new LinkOptions.Limits(50_000, LinkOptions.LagAction.REFUSE, 0, TwoSites.LEASE_NS);
+        sites.configure("lag.bytesMax", 50_000);
+        sites.configure("lag.action", "refuse");
         sites.start();
         sites.await(
                 "the first measurement",
@@ -177,9 +174,7 @@ class SiteFencingTest {
 
     @Test
     void theBandwidthLimitCountsCompressedBytes() {
-        sites.limits =
-                new LinkOptions.Limits(
-                        256 << 20, LinkOptions.LagAction.ALARM, 20_000, TwoSites.LEASE_NS);
+        sites.configure("bandwidth.bytesPerSecond", 20_000);
         sites.start();
         // Without compression, mirroring these messages would exceed the test timeout.
         sites.a.send("x".repeat(500_000), 10);
@@ -249,7 +244,7 @@ class SiteFencingTest {
         sites.cut("a", "b");
         sites.a.send("lost", 1);
         sites.a.stop();
-        sites.a.setup = new SiteSetup("a", "a", true, 0, true);
+        sites.a.configure("startupWaitMs", 0);
         sites.a.start();
         sites.a.send("lost after the restart", 1);
         sites.a.stop();
@@ -263,8 +258,7 @@ class SiteFencingTest {
     @Tag("full")
     @Tag("dr")
     void aMirrorBeyondTheLimitIsPromotedOnlyByAnOperator() throws Exception {
-        sites.limits =
-                new LinkOptions.Limits(50_000, LinkOptions.LagAction.ALARM, 0, TwoSites.LEASE_NS);
+        sites.configure("lag.bytesMax", 50_000);
         sites.addWitness();
         sites.start();
         sites.cut("a", "b");
@@ -285,8 +279,7 @@ class SiteFencingTest {
     @Tag("full")
     @Tag("dr")
     void aReturningPrimaryHasOneLeasePeriodToGetItsLease() throws Exception {
-        sites.limits =
-                new LinkOptions.Limits(50_000, LinkOptions.LagAction.ALARM, 0, TwoSites.LEASE_NS);
+        sites.configure("lag.bytesMax", 50_000);
         sites.addWitness();
         sites.start();
         sites.cut("a", "b");

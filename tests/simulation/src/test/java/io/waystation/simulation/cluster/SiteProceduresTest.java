@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.config.GroupSetup;
-import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.wire.ResponseCode;
 
@@ -168,9 +168,9 @@ class SiteProceduresTest {
             sites.await("a trim", () -> sites.a.minOffset() > 0);
             assertTrue(sites.a.minOffset() <= 3, "unmirrored messages are retained");
 
-            SiteSetup linked = sites.a.setup;
+            SiteConfiguration linked = sites.a.configuration;
             sites.a.stop();
-            sites.a.setup = new SiteSetup("a", "a", false, 0, false);
+            sites.a.configure(SiteConfiguration::unpaired);
             sites.a.startBrokers();
             SiteGroup primary = sites.a.replica(sites.a.master());
             sites.await(
@@ -179,7 +179,7 @@ class SiteProceduresTest {
                             primary.source().read(LogPoint.START, 1, 0).match()
                                     == LogSource.Match.UNAVAILABLE);
             sites.a.stop();
-            sites.a.setup = linked;
+            sites.a.configure(_ -> linked);
             sites.start();
             sites.a.link().switchover(GROUP, "b");
             assertEquals(Set.of(33L), sites.b.send("next", 1).keySet());

@@ -3,7 +3,6 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.drlink.LinkOptions;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
@@ -36,9 +35,8 @@ class SiteRecoveryTest {
     @Test
     void writesSlowDownBeforeTheLagLimitAndTheAlarmIsRaised() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
-            sites.limits =
-                    new LinkOptions.Limits(
-                            100_000, LinkOptions.LagAction.THROTTLE, 0, TwoSites.LEASE_NS);
+            sites.configure("lag.bytesMax", 100_000);
+            sites.configure("lag.action", "throttle");
             sites.start();
             sites.await(
                     "the first permit",

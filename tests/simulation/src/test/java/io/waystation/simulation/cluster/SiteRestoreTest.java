@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.Lineage;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 import io.waystation.store.lmdb.backup.Backup;
@@ -188,11 +188,13 @@ class SiteRestoreTest {
     @Tag("dr")
     void aBackupFromBeforeTheLinkDoesNotWriteBesideAPromotedMirror() throws Exception {
         try (TwoSites sites = create("single", "single", 3)) {
-            sites.a.setup = SiteSetup.NONE;
+            SiteConfiguration linked = sites.a.configuration;
+            sites.a.configure(_ -> SiteConfiguration.NONE);
             sites.a.startBrokers();
             sites.a.send("before the link", 3);
             Backup backup = sites.a.backUp("backup");
             sites.a.stop();
+            sites.a.configure(_ -> linked);
             sites.addWitness();
             sites.start();
             sites.a.stop();
@@ -200,7 +202,7 @@ class SiteRestoreTest {
 
             sites.cut("a", "b");
             sites.a.restore(backup, 0);
-            sites.a.setup = new SiteSetup("a", "a", true, 0, true);
+            sites.a.configure("startupWaitMs", 0);
             sites.a.start();
             assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, sites.a.trySend("split").code());
 

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.site.SiteSetup;
-import io.waystation.drlink.LinkOptions;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.site.DisasterRecovery;
@@ -47,7 +45,7 @@ class SiteTakeoverTest {
             sites.a.stop();
             Map<Long, String> onlyAtB = sites.b.send("only at b", 4);
             sites.b.stop();
-            sites.a.setup = new SiteSetup("a", "a", true, 0, true);
+            sites.a.configure("startupWaitMs", 0);
             sites.a.start();
             sites.await("the advice", () -> sites.a.state().detail().contains("failover --to a"));
             DisasterRecovery.FailoverPreview preview = sites.a.link().previewFailover(GROUP, "a");
@@ -133,17 +131,14 @@ class SiteTakeoverTest {
             sites.b.link().failover(GROUP, "b");
             Map<Long, String> onlyAtB = sites.b.send("only at b", 4);
             sites.heal();
-            LinkOptions.Limits unlimited = sites.limits;
-            sites.limits =
-                    new LinkOptions.Limits(
-                            256 << 20, LinkOptions.LagAction.ALARM, 100, TwoSites.LEASE_NS);
+            sites.a.configure("bandwidth.bytesPerSecond", 100);
             sites.a.start();
             sites.await("the seeding", () -> sites.a.status().role() == SiteRole.STALE);
             sites.b.stop();
 
             assertTrue(sites.a.link().failover(GROUP, "a").changed());
 
-            sites.limits = unlimited;
+            sites.a.configure("bandwidth.bytesPerSecond", 0);
             assertReplacesB(sites, expected, onlyAtB);
         }
     }
@@ -215,7 +210,7 @@ class SiteTakeoverTest {
             sites.await("the record at b", () -> hasFollowedEpoch(directory.resolve("b1-votes")));
             sites.b.stop();
             sites.cut("a", "b");
-            sites.b.setup = new SiteSetup("b", "a", true, 0, false);
+            sites.b.configure("startupWaitMs", 0);
             sites.b.start();
 
             assertStaysReadOnly(sites, sites.b.addGroup(ADDED));
@@ -231,7 +226,7 @@ class SiteTakeoverTest {
     @Tag("dr")
     void aGroupThatBothSitesCreatedAndWroteKeepsBothLogs() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
-            sites.a.setup = new SiteSetup("a", "a", true, 0, false);
+            sites.a.configure("startupWaitMs", 0);
             sites.start();
             sites.cut("a", "b");
             String preview = sites.b.link().previewFailover(GROUP, "b").detail();

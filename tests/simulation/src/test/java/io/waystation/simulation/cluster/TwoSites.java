@@ -1,15 +1,16 @@
 package io.waystation.simulation.cluster;
 
-import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.drlink.DrLink;
 import io.waystation.drlink.LinkHost;
 import io.waystation.drlink.LinkOptions;
-import io.waystation.drlink.net.LinkKeys;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteKeys;
+import io.waystation.spi.tls.TlsFiles;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  */
 final class TwoSites implements AutoCloseable {
     static final String TOPIC = "T";
-    static final LinkKeys KEYS = newKeys();
+    static final SiteKeys KEYS = newKeys();
     static final long LEASE_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static final NodeId WITNESS = new NodeId("w");
@@ -42,8 +43,6 @@ final class TwoSites implements AutoCloseable {
     final Path directory;
     final LinkedSite a;
     final LinkedSite b;
-    LinkOptions.Limits limits =
-            new LinkOptions.Limits(256 << 20, LinkOptions.LagAction.ALARM, 0, LEASE_NS);
 
     private final Map<NodeId, Integer> ports = new HashMap<>();
     private final Map<String, TcpRelay> relays = new HashMap<>();
@@ -61,13 +60,15 @@ final class TwoSites implements AutoCloseable {
             relays.put("a>" + node, new TcpRelay(port));
             relays.put("b>" + node, new TcpRelay(port++));
         }
+        Stream.of(a, b).forEach(site -> site.configure(_ -> paired(site.name)));
     }
 
-    static LinkKeys newKeys() {
+    static SiteKeys newKeys() {
         try {
             Path keys = Files.createTempDirectory("link-keys");
             SharedLinkKey key = SharedLinkKey.create(keys);
-            LinkKeys loaded = LinkKeys.load(key.keyStore(), key.passwordFile());
+            SiteKeys loaded =
+                    SiteKeys.of(new TlsFiles(key.keyStore(), null, key.passwordFile()).read("key"));
             for (Path path : List.of(key.keyStore(), key.passwordFile(), keys)) {
                 Files.delete(path);
             }
@@ -77,28 +78,47 @@ final class TwoSites implements AutoCloseable {
         }
     }
 
-    /** Adds a witness. Must be called before the sites are started. */
+    /** Returns the initial configuration of a site, in which "a" is the primary. */
+    SiteConfiguration paired(String site) {
+        String nodes =
+                Stream.of(a, b)
+                        .flatMap(
+                                each ->
+                                        each.nodes.stream()
+                                                .map(node -> each.name + "@" + route(site, node)))
+                        .collect(Collectors.joining(","));
+        return named(site).with(Map.of("nodes", nodes, "primary", "a", "startupWaitMs", "1h"));
+    }
+
+    private static SiteConfiguration named(String site) {
+        return SiteConfiguration.NONE
+                .withKeys(KEYS)
+                .with("site", site)
+                .with("leaseMs", Long.toString(TimeUnit.NANOSECONDS.toMillis(LEASE_NS)));
+    }
+
+    /** Changes a setting at both sites, first at "a"; see {@link LinkedSite#configure}. */
+    void configure(String key, Object value) {
+        a.configure(key, value);
+        b.configure(key, value);
+    }
+
+    /** Starts a witness, and configures it at both sites. */
     void addWitness() {
         witness =
                 new DrLink(
                         new LinkOptions(
                                 WITNESS,
-                                LinkOptions.WITNESS,
                                 address(WITNESS),
-                                Map.of(),
-                                null,
                                 directory.resolve("w"),
-                                limits),
-                        KEYS,
+                                named(LinkOptions.WITNESS)),
                         new LinkHost(
                                 "default",
                                 List::of,
                                 Optional::empty,
                                 Optional::empty,
                                 () -> false));
-        for (LinkedSite site : List.of(a, b)) {
-            site.setup = new SiteSetup(site.name, "a", true, site.setup.startupWaitMs(), true);
-        }
+        Stream.of(a, b).forEach(site -> site.configure("witness", route(site.name, WITNESS)));
     }
 
     void start() {
@@ -111,26 +131,12 @@ final class TwoSites implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(node));
     }
 
-    LinkOptions linkOptions(NodeId node, String site) {
-        Function<NodeId, InetSocketAddress> route =
-                to ->
-                        to.value().startsWith(site)
-                                ? address(to)
-                                : new InetSocketAddress(
-                                        InetAddress.getLoopbackAddress(),
-                                        relays.get(site + ">" + to).port());
-        return new LinkOptions(
-                node,
-                site,
-                address(node),
-                Map.of(
-                        "a",
-                        a.nodes.stream().map(route).toList(),
-                        "b",
-                        b.nodes.stream().map(route).toList()),
-                witness == null ? null : route.apply(WITNESS),
-                directory.resolve(node + "-votes"),
-                limits);
+    /** Returns the {@code host:port} at which a site reaches a node. */
+    String route(String site, NodeId to) {
+        return "127.0.0.1:"
+                + (to.value().startsWith(site)
+                        ? ports.get(to)
+                        : relays.get(site + ">" + to).port());
     }
 
     /**

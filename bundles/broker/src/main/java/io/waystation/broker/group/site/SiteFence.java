@@ -50,7 +50,32 @@ public final class SiteFence {
         isWaitingForPeer = settings.hasPeer();
     }
 
-    /** Returns the node's disaster-recovery settings. */
+    /** Applies changed settings to a running group. */
+    void reconfigure(SiteSetup next) {
+        // A site that was the primary continues at once. One that becomes the primary only because
+        // it has learned its configuration must first look for the other site, as after a restart.
+        boolean mustWait = next.hasPeer() && !(setup.isKnown() && isOwner());
+        if (mustWait && (!setup.hasPeer() || !setup.site().equals(next.site()))) {
+            waitUntilNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(next.startupWaitMs());
+            isWaitingForPeer = true;
+        }
+        setup = next;
+        if (!next.hasPeer()) {
+            isWaitingForPeer = false;
+            peerFeatureLevel = 0;
+        }
+    }
+
+    /** Returns whether this site is the primary, and this replica has no valid site lease. */
+    public boolean lacksLease() {
+        SiteAuthority.Permit held = permit;
+        ReadLease shared = readLease;
+        return role() == SiteRole.PRIMARY
+                && !isValid(held.epoch(), held.untilNs())
+                && (isMaster.getAsBoolean() || !isValid(shared.epoch, shared.untilNs));
+    }
+
+    /** Returns the group's current disaster-recovery settings. */
     public SiteSetup setup() {
         return setup;
     }
@@ -95,7 +120,9 @@ public final class SiteFence {
      */
     public String primaryAddress() {
         Peer known = peer;
-        return !isOwner() && known.epoch >= state.epoch().number() ? known.primaryAddress : "";
+        return setup.hasPeer() && !isOwner() && known.epoch >= state.epoch().number()
+                ? known.primaryAddress
+                : "";
     }
 
     /** Returns the zone of the master at {@link #primaryAddress}. */
@@ -142,7 +169,9 @@ public final class SiteFence {
      */
     double throttling(long bytes) {
         SiteAuthority.Permit held = permit;
-        if (held.throttledBytes() == 0 || held.epoch() != state.epoch().number()) {
+        if (held.throttledBytes() == 0
+                || !setup.hasPeer()
+                || held.epoch() != state.epoch().number()) {
             return 0;
         }
         return Math.clamp(1 - (double) (held.bytesLimit() - bytes) / held.throttledBytes(), 0, 1);
@@ -153,6 +182,9 @@ public final class SiteFence {
     }
 
     private @Nullable String roleRefusal() {
+        if (!setup.isKnown()) {
+            return "this node is waiting for the site configuration from the controller";
+        }
         return switch (role()) {
             case PRIMARY, UNLINKED ->
                     isWaitingForPeer && !hasWaitedEnough()
@@ -186,7 +218,9 @@ public final class SiteFence {
      */
     long bytesLimit() {
         SiteAuthority.Permit held = permit;
-        return held.epoch() == state.epoch().number() ? held.bytesLimit() : Long.MAX_VALUE;
+        return setup.hasPeer() && held.epoch() == state.epoch().number()
+                ? held.bytesLimit()
+                : Long.MAX_VALUE;
     }
 
     void observe(int epoch, String primaryAddress, String primaryZone) {

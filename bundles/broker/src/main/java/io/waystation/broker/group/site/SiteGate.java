@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Starts and stops a group's writers, which run only while this node is master and the {@link
@@ -76,6 +77,28 @@ public final class SiteGate {
      */
     public SiteAuthority authority() {
         return authority;
+    }
+
+    /**
+     * Applies changed settings on the group's executor. Thread-safe.
+     *
+     * @param settings read on the executor, so that the latest settings win
+     * @return completes once they are enforced; fails with {@code RETRY} if the group is busy
+     */
+    public CompletableFuture<?> reconfigure(Supplier<SiteSetup> settings) {
+        CompletableFuture<Boolean> applied = new CompletableFuture<>();
+        boolean isQueued =
+                executor.execute(
+                        () -> {
+                            fence.reconfigure(settings.get());
+                            update();
+                            applied.complete(true);
+                        });
+        if (!isQueued) {
+            applied.completeExceptionally(
+                    new WaystationException(Category.RETRY, "The group is busy or stopping"));
+        }
+        return applied;
     }
 
     /** Returns whether this node is the master within its site. Thread-safe. */

@@ -1,18 +1,17 @@
 package io.waystation.broker.group.site;
 
 import io.waystation.spi.GroupName;
-
-import java.util.Set;
+import io.waystation.spi.site.SiteConfiguration;
 
 /**
- * The disaster-recovery settings that the broker enforces.
+ * The disaster-recovery settings that the broker enforces for one group. Immutable.
  *
  * @param site name of this node's site; empty without disaster recovery
- * @param initialPrimary the site that writes to a group that has never been linked
- * @param hasPeer whether a link to another site is configured
+ * @param initialPrimary the site that writes to the group if it has never been linked
+ * @param hasPeer whether the group is mirrored between two sites
  * @param startupWaitMs how long a restarted primary waits for the other site before it writes
  * @param requiresLease whether a witness is configured
- * @param groups the names of the groups that are mirrored between the sites; empty if all are
+ * @param isKnown false while this node waits for its site's configuration, and serves no clients
  */
 public record SiteSetup(
         String site,
@@ -20,30 +19,28 @@ public record SiteSetup(
         boolean hasPeer,
         long startupWaitMs,
         boolean requiresLease,
-        Set<String> groups) {
+        boolean isKnown) {
     /** The settings of a node without disaster recovery. */
-    public static final SiteSetup NONE = new SiteSetup("", "", false, 0, false);
-
-    /** Creates settings under which all groups are mirrored between the two sites. */
-    public SiteSetup(
-            String site,
-            String initialPrimary,
-            boolean hasPeer,
-            long startupWaitMs,
-            boolean requiresLease) {
-        this(site, initialPrimary, hasPeer, startupWaitMs, requiresLease, Set.of());
-    }
-
-    /** Returns whether a group is mirrored between the two sites. */
-    public boolean links(GroupName group) {
-        return groups.isEmpty() || groups.contains(group.value());
-    }
+    public static final SiteSetup NONE = alone("", true);
 
     /**
-     * Returns the settings that apply to one group. For a group that is not linked to the other
-     * site, this site is always the primary.
+     * Returns the settings of one group. If the group is not mirrored, this site is its primary
+     * unless its log names another.
      */
-    public SiteSetup of(GroupName group) {
-        return links(group) ? this : new SiteSetup(site, site, false, 0, false);
+    public static SiteSetup of(SiteConfiguration configuration, GroupName group) {
+        if (!configuration.links(group)) {
+            return alone(configuration.site(), configuration.isKnown());
+        }
+        return new SiteSetup(
+                configuration.site(),
+                configuration.primary(),
+                true,
+                configuration.startupWaitMs(),
+                configuration.witness().isPresent(),
+                true);
+    }
+
+    private static SiteSetup alone(String site, boolean isKnown) {
+        return new SiteSetup(site, site, false, 0, false, isKnown);
     }
 }
