@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * @param settings the values of those {@link #KEYS} that are set, in canonical form
  * @param pairingId identifies one pairing of two sites; empty if settings files paired them
  * @param progress the state of a change that involves both sites, so that it can be resumed. The
- *     link and the broker ignore it. It may contain secrets
+ *     link uses only {@link #isTakeoverSuspended}. It may contain secrets
  */
 public record SiteConfiguration(
         long revision,
@@ -88,6 +88,8 @@ public record SiteConfiguration(
     private static final Map<String, String> OVERRIDES =
             Map.of(MODE, GROUP_MODES, MIRROR_LOSS, GROUP_MIRROR_LOSS);
 
+    private static final String TAKEOVER_SUSPENDED = "takeoverSuspended";
+
     /** When the primary acknowledges a write. */
     public enum Mode {
         /** Once its own site has committed it. */
@@ -141,6 +143,21 @@ public record SiteConfiguration(
 
     public SiteConfiguration withProgress(Map<String, String> next) {
         return new SiteConfiguration(revision, settings, keys, pairingId, next);
+    }
+
+    /** Sets {@link #isTakeoverSuspended}, which is stored in {@link #progress}. */
+    public SiteConfiguration withTakeoverSuspended(boolean isSuspended) {
+        Map<String, String> next = new TreeMap<>(progress);
+        next.compute(TAKEOVER_SUSPENDED, (_, _) -> isSuspended ? "true" : null);
+        return withProgress(next);
+    }
+
+    /**
+     * Returns whether this site must not fail over automatically, because the sites may disagree on
+     * the witness, the lease or the mirrored groups while one of them is being changed.
+     */
+    public boolean isTakeoverSuspended() {
+        return progress.containsKey(TAKEOVER_SUSPENDED);
     }
 
     public SiteConfiguration withRevision(long next) {
