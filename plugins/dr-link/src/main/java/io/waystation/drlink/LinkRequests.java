@@ -8,6 +8,7 @@ import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.LinkCodec;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.Operation;
+import io.waystation.drlink.stream.RecordSender;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
@@ -38,6 +39,7 @@ record LinkRequests(
             case REPORT -> LinkCodec.putReport(out, report());
             case VOTE -> out.text(voter.vote(LinkCodec.ballot(in)).name());
             case FETCH -> LinkCodec.putRead(out, fetch(link(in), size(in), LinkCodec.point(in)));
+            case STREAM -> stream(link(in).context(), in, out);
             case DIGEST -> LinkCodec.putDigest(out, link(in).context().group().source().digest());
             case CREATE_SNAPSHOT -> LinkCodec.putManifest(out, link(in).snapshots().create());
             case STAGED_SNAPSHOT -> LinkCodec.putManifest(out, link(in).snapshots().staged());
@@ -83,6 +85,11 @@ record LinkRequests(
 
     private static LogSource.Read fetch(GroupLink link, int bytesMax, LogPoint after) {
         return link.context().group().source().read(after, bytesMax, FETCH_WAIT_MS);
+    }
+
+    private static void stream(LinkContext context, PacketReader in, PacketWriter out) {
+        RecordSender.serve(
+                context.group(), context.mirror(), () -> context.workers().pause(0), in, out);
     }
 
     private static int size(PacketReader in) {

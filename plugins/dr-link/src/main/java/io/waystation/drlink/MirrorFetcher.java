@@ -1,9 +1,13 @@
 package io.waystation.drlink;
 
+import io.waystation.drlink.protocol.Bandwidth;
+import io.waystation.drlink.stream.MirrorAppender;
+import io.waystation.drlink.stream.RecordFeed;
+import io.waystation.drlink.stream.RecordReceiver;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SiteAuthority;
@@ -15,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.concurrent.Future;
+import java.util.Optional;
 
 /**
- * Fetches the other site's records and appends them to the local log. Runs on a mirror's master.
+ * Receives the other site's records and appends them to the local log. Runs on a mirror's master.
  * Thread-safe.
  */
 final class MirrorFetcher {
@@ -48,8 +52,7 @@ final class MirrorFetcher {
 
     /**
      * Replicates from the other site until either site changes its master or this site's epoch
-     * changes. The next batch is fetched while the previous one commits. At most two batches are in
-     * flight, so memory use does not depend on the lag.
+     * changes, or the connection breaks.
      *
      * @param onProgress called whenever the link has made progress or is caught up
      */
@@ -75,34 +78,47 @@ final class MirrorFetcher {
             recover(own, source, LogSource.Match.UNAVAILABLE);
             return;
         }
-        Future<LogPoint> appending = null;
-        while (context.workers().pause(context.bandwidth().delayMs()) && isUnchanged(own, source)) {
-            LogSource.Read read = source.remote().fetch(context.name(), after, context.bandwidth());
-            if (read.match() != LogSource.Match.PREFIX) {
-                if (appending == null) {
-                    recover(own, source, read.match());
+        MirrorAppender appender =
+                new MirrorAppender(context.group().authority(), after, onProgress);
+        try (RecordFeed feed = open(own, source, appender)) {
+            for (Optional<LogSource.Read> read = feed.next();
+                    read.isPresent();
+                    read = feed.next()) {
+                if (read.get().match() != LogSource.Match.PREFIX) {
+                    if (appender.received().equals(after)) {
+                        recover(own, source, read.get().match());
+                    }
+                    break;
                 }
-                break;
-            }
-            divergedIn = null;
-            if (appending != null) {
-                Workers.await(appending);
-            }
-            if (appending != null || read.records().isEmpty()) {
-                onProgress.run();
-            }
-            // Discard the response if this site's role has changed. After a switchover, a pending
-            // fetch can return records that this site wrote itself.
-            if (!read.records().isEmpty() && context.status().role() == own.role()) {
-                appending = context.group().authority().append(after, read.records());
-                for (BatchRecord record : read.records()) {
-                    after = after.after(record);
+                divergedIn = null;
+                // After a switchover, the other site can send back records that this site wrote.
+                if (context.status().role() != own.role()) {
+                    break;
                 }
+                appender.append(read.get().records());
             }
         }
-        if (appending != null) {
-            Workers.await(appending);
+        appender.drain();
+    }
+
+    /** Opens a stream, or fetches one batch at a time from a site below feature level 3. */
+    private RecordFeed open(SiteStatus own, ReplicaView source, MirrorAppender appender) {
+        Bandwidth bandwidth = context.bandwidth();
+        if (source.status().featureLevel() >= FeatureLevel.V3.number()) {
+            return new RecordReceiver(
+                    context.group(),
+                    own.epoch(),
+                    source.remote().client(),
+                    bandwidth,
+                    appender,
+                    () -> context.workers().pause(0) && isUnchanged(own, source));
         }
+        return () ->
+                context.workers().pause(bandwidth.delayMs()) && isUnchanged(own, source)
+                        ? Optional.of(
+                                source.remote()
+                                        .fetch(context.name(), appender.received(), bandwidth))
+                        : Optional.empty();
     }
 
     /**
@@ -171,7 +187,7 @@ final class MirrorFetcher {
                                 peer ->
                                         peer.remote().equals(source.remote())
                                                 && peer.status().featureLevel()
-                                                        <= now.featureLevel())
+                                                        == source.status().featureLevel())
                         .isPresent();
     }
 

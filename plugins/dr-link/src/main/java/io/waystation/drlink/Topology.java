@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -127,11 +128,18 @@ final class Topology implements AutoCloseable {
         return known(site, group).filter(ReplicaView::isReachable).toList();
     }
 
-    /** Returns the reachable master of a group at a site. */
+    /**
+     * Returns the reachable master of a group at a site. A frozen master counts as reachable until
+     * its poll times out, so a successor with the same log is recognized by its recent report.
+     */
     Optional<ReplicaView> master(String site, GroupName group) {
+        long recentNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(3 * POLL_INTERVAL_MS);
         return replicas(site, group).stream()
                 .filter(replica -> replica.isOpen() && replica.status().isMaster())
-                .max(BY_PROGRESS);
+                .max(
+                        BY_PROGRESS
+                                .thenComparing(replica -> replica.requestedNs() - recentNs > 0)
+                                .thenComparing(ReplicaView::isWritable));
     }
 
     ReplicaView requireMaster(String site, GroupName group) {

@@ -48,9 +48,38 @@ public final class LinkClient implements AutoCloseable {
      *     been executed.
      */
     public PacketReader call(Consumer<PacketWriter> request, int timeoutMs) {
+        return requireSuccess(exchange(packetOf(request), timeoutMs));
+    }
+
+    /**
+     * Returns an unconnected stream for {@link #start}, so that another thread can close it while
+     * it connects.
+     */
+    public LinkStream newStream() {
+        return new LinkStream(sockets, new Socket(), LinkFrames.RESPONSE_BYTES_MAX);
+    }
+
+    /**
+     * Connects a new stream and sends its initial request, like {@link #call}. It never uses a
+     * pooled connection, which may have failed unnoticed. The caller must close the stream.
+     */
+    public PacketReader start(LinkStream stream, Consumer<PacketWriter> request, int timeoutMs) {
+        try {
+            SSLSocket secured = connect(stream.plain());
+            stream.started(secured);
+            return requireSuccess(exchange(secured, packetOf(request), timeoutMs));
+        } catch (IOException e) {
+            throw noResponse(e);
+        }
+    }
+
+    private static PacketWriter packetOf(Consumer<PacketWriter> request) {
         PacketWriter packet = new PacketWriter().number(LinkFrames.VERSION);
         request.accept(packet);
-        PacketReader response = exchange(packet, timeoutMs);
+        return packet;
+    }
+
+    private static PacketReader requireSuccess(PacketReader response) {
         long outcome = response.number();
         if (outcome != LinkFrames.SUCCESS) {
             throw new WaystationException(
@@ -64,9 +93,7 @@ public final class LinkClient implements AutoCloseable {
         Socket plain = pooled == null ? new Socket() : pooled.plain;
         try {
             SSLSocket secured = pooled == null ? connect(plain) : pooled.secured;
-            secured.setSoTimeout(timeoutMs);
-            LinkFrames.write(secured, request);
-            PacketReader response = LinkFrames.read(secured, LinkFrames.RESPONSE_BYTES_MAX);
+            PacketReader response = exchange(secured, request, timeoutMs);
             idle.addFirst(new Pooled(plain, secured, System.nanoTime()));
             return response;
         } catch (IOException e) {
@@ -76,9 +103,20 @@ public final class LinkClient implements AutoCloseable {
             for (Pooled other = idle.pollFirst(); other != null; other = idle.pollFirst()) {
                 sockets.discard(other.plain);
             }
-            throw new WaystationException(
-                    Category.RETRY, "No response from " + this + ": " + describe(e), e);
+            throw noResponse(e);
         }
+    }
+
+    private static PacketReader exchange(SSLSocket secured, PacketWriter request, int timeoutMs)
+            throws IOException {
+        secured.setSoTimeout(timeoutMs);
+        LinkFrames.write(secured, request, () -> {});
+        return LinkFrames.read(secured, LinkFrames.RESPONSE_BYTES_MAX);
+    }
+
+    private WaystationException noResponse(IOException cause) {
+        return new WaystationException(
+                Category.RETRY, "No response from " + this + ": " + describe(cause), cause);
     }
 
     /** Describes a connection failure in a message for operators. */
@@ -107,7 +145,10 @@ public final class LinkClient implements AutoCloseable {
                 new InetSocketAddress(address.getHostString(), address.getPort()),
                 CONNECT_TIMEOUT_MS);
         plain.setSoTimeout(CONNECT_TIMEOUT_MS);
-        return keys.secure(plain, true);
+        try (Deadline _ =
+                new Deadline(LinkServer.HANDSHAKE_TIMEOUT_MS, () -> sockets.discard(plain))) {
+            return keys.secure(plain, true);
+        }
     }
 
     @Override

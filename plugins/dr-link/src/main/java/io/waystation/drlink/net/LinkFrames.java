@@ -47,7 +47,8 @@ final class LinkFrames {
         }
     }
 
-    static void write(Socket socket, PacketWriter packet) throws IOException {
+    /** Writes a frame, and calls {@code onProgress} after each block but the last. */
+    static void write(Socket socket, PacketWriter packet, Runnable onProgress) throws IOException {
         ByteBuffer content = packet.content();
         int length = content.limit();
         ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES + blockBytesMax(length));
@@ -66,6 +67,9 @@ final class LinkFrames {
             socket.getOutputStream().write(out.putInt(compressed).array(), 0, start + compressed);
             out.clear();
             done += plain;
+            if (done < length) {
+                onProgress.run();
+            }
         } while (done < length);
     }
 

@@ -11,19 +11,21 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.concurrent.CompletableFuture;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 import javax.net.ssl.SSLSocket;
 
 /** The server on the link's port, with one thread per connection. Thread-safe. */
 public final class LinkServer implements AutoCloseable {
     static final int IDLE_TIMEOUT_MS = 60_000;
+    static final int HANDSHAKE_TIMEOUT_MS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
-    private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
     private static final int CONNECTIONS_MAX = 512;
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long ACCEPT_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -32,11 +34,22 @@ public final class LinkServer implements AutoCloseable {
     private final LinkKeys keys;
     private final BiConsumer<PacketReader, PacketWriter> handler;
     private final OpenSockets sockets = new OpenSockets();
+    private final Queue<Socket> unauthenticated = new ConcurrentLinkedQueue<>();
+    private final Limits limits;
     private final Thread acceptor;
     private volatile long nextWarningNs = System.nanoTime();
 
     /**
-     * Opens the port.
+     * The limits that keep a peer from occupying the port.
+     *
+     * @param handshakeMs the time for the whole TLS handshake
+     * @param idleMs the time for sending the whole next request, and for reading each 256 KiB of a
+     *     response
+     */
+    public record Limits(int connections, int handshakeMs, int idleMs) {}
+
+    /**
+     * Opens the port with the default limits.
      *
      * @param handler reads a request and writes the response; may block and throw
      * @throws WaystationException ({@code ERROR}) if the port cannot be opened
@@ -45,6 +58,20 @@ public final class LinkServer implements AutoCloseable {
             InetSocketAddress address,
             LinkKeys keys,
             BiConsumer<PacketReader, PacketWriter> handler) {
+        this(
+                address,
+                keys,
+                handler,
+                new Limits(CONNECTIONS_MAX, HANDSHAKE_TIMEOUT_MS, IDLE_TIMEOUT_MS));
+    }
+
+    /** Opens the port with the given limits. */
+    public LinkServer(
+            InetSocketAddress address,
+            LinkKeys keys,
+            BiConsumer<PacketReader, PacketWriter> handler,
+            Limits limits) {
+        this.limits = limits;
         this.keys = keys;
         this.handler = handler;
         try {
@@ -61,10 +88,11 @@ public final class LinkServer implements AutoCloseable {
             try {
                 Socket socket = port.accept();
                 sockets.add(socket);
-                if (sockets.size() > CONNECTIONS_MAX) {
-                    warn("more than " + CONNECTIONS_MAX + " connections");
-                    sockets.discard(socket);
-                } else {
+                unauthenticated.add(socket);
+                if (sockets.size() > limits.connections) {
+                    evict();
+                }
+                if (!socket.isClosed()) {
                     Thread.ofPlatform().daemon().name("dr-connection").start(() -> serve(socket));
                 }
             } catch (IOException e) {
@@ -74,34 +102,51 @@ public final class LinkServer implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes room by closing the oldest connection that is not authenticated yet, so that such
+     * connections cannot keep the nodes out. If there is no other, that is the newest.
+     */
+    private void evict() {
+        warn("more than " + limits.connections + " connections");
+        Socket oldest = unauthenticated.poll();
+        if (oldest != null) {
+            sockets.discard(oldest);
+        }
+    }
+
     private void serve(Socket plain) {
         try {
             SSLSocket secured = handshake(plain);
-            secured.setSoTimeout(IDLE_TIMEOUT_MS);
-            while (!port.isClosed()) {
-                LinkFrames.write(
-                        secured, respond(LinkFrames.read(secured, LinkFrames.REQUEST_BYTES_MAX)));
+            Consumer<LinkStream> continuation = null;
+            while (continuation == null) {
+                PacketReader request;
+                try (Deadline _ = deadline(plain, limits.idleMs)) {
+                    request = LinkFrames.read(secured, LinkFrames.REQUEST_BYTES_MAX);
+                }
+                PacketWriter response = respond(request);
+                try (Deadline deadline = deadline(plain, limits.idleMs)) {
+                    LinkFrames.write(secured, response, deadline::restart);
+                }
+                continuation = response.continuation();
             }
+            LinkStream stream = new LinkStream(sockets, plain, LinkFrames.REQUEST_BYTES_MAX);
+            stream.started(secured);
+            continuation.accept(stream);
         } catch (IOException e) {
             LOG.debug("Connection from {} ended", plain.getRemoteSocketAddress(), e);
+        } catch (RuntimeException e) {
+            LOG.error("A link stream failed", e);
         } finally {
             sockets.discard(plain);
         }
     }
 
+    private Deadline deadline(Socket plain, int timeoutMs) {
+        return new Deadline(timeoutMs, () -> sockets.discard(plain));
+    }
+
     private SSLSocket handshake(Socket plain) throws IOException {
-        // Use a deadline instead of a read timeout, so that a slow unauthenticated peer cannot keep
-        // its connection slot.
-        CompletableFuture<Boolean> finished = new CompletableFuture<>();
-        var unused =
-                finished.completeOnTimeout(false, HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                        .thenAccept(
-                                inTime -> {
-                                    if (!inTime) {
-                                        sockets.discard(plain);
-                                    }
-                                });
-        try {
+        try (Deadline _ = deadline(plain, limits.handshakeMs)) {
             return keys.secure(plain, false);
         } catch (IOException e) {
             warn(
@@ -111,7 +156,7 @@ public final class LinkServer implements AutoCloseable {
                             + LinkClient.describe(e));
             throw e;
         } finally {
-            finished.complete(true);
+            unauthenticated.remove(plain);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.waystation.drlink.net;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -9,6 +11,7 @@ import java.util.function.Consumer;
 /** Encodes a request or response of the link protocol in big-endian byte order. Not thread-safe. */
 public final class PacketWriter {
     private ByteBuffer buffer = ByteBuffer.allocate(256);
+    private @Nullable Consumer<LinkStream> continuation;
 
     /** Appends an int64. */
     public PacketWriter number(long value) {
@@ -56,6 +59,18 @@ public final class PacketWriter {
     public PacketWriter reserve(int bytes) {
         ensureCapacity(bytes);
         return this;
+    }
+
+    /**
+     * Turns the connection into a stream once this response has been sent. The action runs on the
+     * connection's thread, and the connection is closed when it returns.
+     */
+    public void continueWith(Consumer<LinkStream> action) {
+        continuation = action;
+    }
+
+    @Nullable Consumer<LinkStream> continuation() {
+        return continuation;
     }
 
     ByteBuffer content() {

@@ -9,6 +9,7 @@ public final class Bandwidth {
     /** The maximum number of uncompressed bytes that one request may fetch. */
     public static final int REQUEST_BYTES_MAX = 8 << 20;
 
+    private static final int WINDOW_BYTES_MAX = 64 << 20;
     private static final int REQUESTS_PER_SECOND = 4;
 
     private long bytesPerSecond;
@@ -35,10 +36,15 @@ public final class Bandwidth {
         }
     }
 
-    synchronized int requestBytes() {
+    /** Returns how many uncompressed bytes may be in transit on one stream. */
+    public synchronized int windowBytes() {
         return bytesPerSecond == 0
-                ? REQUEST_BYTES_MAX
-                : Math.clamp(bytesPerSecond / REQUESTS_PER_SECOND, 1, REQUEST_BYTES_MAX);
+                ? WINDOW_BYTES_MAX
+                : Math.clamp(bytesPerSecond / REQUESTS_PER_SECOND, 1, WINDOW_BYTES_MAX);
+    }
+
+    int requestBytes() {
+        return Math.min(windowBytes(), REQUEST_BYTES_MAX);
     }
 
     synchronized void charge(int bytes) {

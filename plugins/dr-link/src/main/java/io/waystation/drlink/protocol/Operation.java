@@ -8,6 +8,8 @@ public enum Operation {
     REPORT,
     VOTE,
     FETCH,
+    /** Starts a {@link RecordStream}. It is sent only to a site at feature level 3. */
+    STREAM,
     DIGEST,
     CREATE_SNAPSHOT,
     STAGED_SNAPSHOT,

@@ -31,7 +31,7 @@ final class MasterLog implements MasterReplica {
     private static final int RECORDS_PER_TASK = 8;
 
     private static final int UNCOMMITTED_RECORDS_MAX = 256;
-    private static final int SUBMISSIONS_MAX = 8;
+    private static final int SUBMISSIONS_MAX = 256;
 
     /** Maximum throttling delay of a batch, well below the 3 s send timeout of RocketMQ clients. */
     private static final long DELAY_NS_MAX = TimeUnit.SECONDS.toNanos(1);
