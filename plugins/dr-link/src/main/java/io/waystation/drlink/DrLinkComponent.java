@@ -9,6 +9,7 @@ import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.site.SiteKeys;
+import io.waystation.spi.site.SiteMessageHandler;
 import io.waystation.spi.tls.TlsFiles;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -53,6 +54,9 @@ public final class DrLinkComponent {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable DiskHealth disk;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable SiteMessageHandler messages;
 
     /**
      * The node's settings, validated by the launcher. Declarative Services maps {@code _} in a
@@ -112,7 +116,8 @@ public final class DrLinkComponent {
                                 this::replicas,
                                 () -> Optional.ofNullable(routes),
                                 () -> Optional.ofNullable(shared),
-                                this::isDiskStalled));
+                                this::isDiskStalled,
+                                () -> Optional.ofNullable(messages)));
         registration = context.registerService(DisasterRecovery.class, link, null);
     }
 

@@ -3,6 +3,7 @@ package io.waystation.drlink;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteGroups;
+import io.waystation.spi.site.SiteMessageHandler;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -19,4 +20,15 @@ public record LinkHost(
         SiteGroups groups,
         Supplier<Optional<RouteRegistry>> routes,
         Supplier<Optional<SharedSettings>> settings,
-        BooleanSupplier isDiskStalled) {}
+        BooleanSupplier isDiskStalled,
+        Supplier<Optional<SiteMessageHandler>> messages) {
+    /** Creates a host without a management service. */
+    public LinkHost(
+            String zone,
+            SiteGroups groups,
+            Supplier<Optional<RouteRegistry>> routes,
+            Supplier<Optional<SharedSettings>> settings,
+            BooleanSupplier isDiskStalled) {
+        this(zone, groups, routes, settings, isDiskStalled, Optional::empty);
+    }
+}

@@ -57,11 +57,23 @@ record LinkRequests(
                                     link(in).context().group().source().lineage().encode()));
             case ASSIGN_LOG ->
                     out.number(logIds.assign(new GroupName(in.text()), in.number(), in.flag()));
+            case MANAGE -> out.text(manage(in.text()));
             case SETTINGS ->
                     out.list(
                             host.settings().get().map(SharedSettings::export).orElse(List.of()),
                             LinkCodec::putSection);
         }
+    }
+
+    private String manage(String message) {
+        return host.messages()
+                .get()
+                .orElseThrow(
+                        () ->
+                                new WaystationException(
+                                        Category.RETRY,
+                                        "Node " + options().node() + " is starting"))
+                .handle(message);
     }
 
     private LinkOptions options() {

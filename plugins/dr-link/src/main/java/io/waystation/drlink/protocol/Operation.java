@@ -18,6 +18,8 @@ public enum Operation {
     FAILOVER,
     RESEED,
     SETTINGS,
+    /** Carries a management message. A node of an earlier release responds with an error. */
+    MANAGE,
     /**
      * Requests a replica's log lineage (its history of epochs). It is sent only to a site at
      * feature level 3.

@@ -37,6 +37,12 @@ public record RemoteNode(LinkClient client) {
                 .list(LinkCodec::section);
     }
 
+    /** Passes a message to the node's management service, and returns the response. */
+    public String manage(String message) {
+        return client.call(out -> out.text(Operation.MANAGE.name()).text(message), READ_TIMEOUT_MS)
+                .text();
+    }
+
     /** Sends a ballot to the node's voter. */
     public Vote vote(Ballot ballot) {
         return client.call(
