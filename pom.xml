@@ -35,6 +35,7 @@
     <module>bundles/api-client</module>
     <module>bundles/drill</module>
     <module>bundles/launcher</module>
+    <module>bundles/backup-libraries</module>
     <module>bundles/management</module>
     <module>webapp</module>
     <module>plugins/replication-master-slave</module>
@@ -100,6 +101,8 @@
     <angus-mail.version>2.0.5</angus-mail.version>
     <micrometer.version>1.17.0</micrometer.version>
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
+    <awssdk.version>2.59.7</awssdk.version>
+    <tink.version>1.18.0</tink.version>
     <javax.jms.version>2.0.1</javax.jms.version>
     <jakarta.jms.version>3.1.0</jakarta.jms.version>
     <junit.version>5.14.1</junit.version>

@@ -62,6 +62,11 @@
     </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-backup-libraries</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-lmdb-binding</artifactId>
       <version>${project.version}</version>
     </dependency>

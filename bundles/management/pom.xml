@@ -33,6 +33,13 @@
       <artifactId>jackson-databind</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- A bundle of the appliance that no other module uses. -->
+    <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-backup-libraries</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Embedded in the bundle, and handed on to nobody. -->
     <dependency>
       <groupId>org.eclipse.angus</groupId>

@@ -92,6 +92,12 @@
     </dependency>
     <!-- The libraries that the management bundle embeds, for whole nodes in one process. -->
     <dependency>
+      <groupId>io.waystation</groupId>
+      <artifactId>waystation-backup-libraries</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.eclipse.angus</groupId>
       <artifactId>angus-mail</artifactId>
       <version>${angus-mail.version}</version>

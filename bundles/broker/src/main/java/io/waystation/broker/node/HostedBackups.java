@@ -5,6 +5,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSink;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupBackups;
 
@@ -43,6 +44,12 @@ final class HostedBackups implements GroupBackups {
     @Override
     public BackupSummary backup(GroupName name, Path folder, Path base, BackupProgress progress) {
         return write(name, folder, base, progress);
+    }
+
+    @Override
+    public BackupSink.Result backup(GroupName name, BackupSink sink, BackupProgress progress) {
+        ReplicaMaintenance replica = replica(name);
+        return replica.backup(sink, replica.throttled(progress, dutyPercent));
     }
 
     private BackupSummary write(

@@ -10,6 +10,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSink;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupStore;
 
@@ -59,6 +60,19 @@ public final class ReplicaMaintenance {
      * @param base an earlier backup of this replica; null for a full backup
      */
     public BackupSummary backup(Path directory, @Nullable Path base, BackupProgress progress) {
+        BackupOrigin origin = catchUp();
+        return base == null
+                ? store.backup(directory, origin, progress)
+                : store.backup(directory, base, origin, progress);
+    }
+
+    /** Passes a backup to a sink instead of writing it to a directory. Blocks. */
+    BackupSink.Result backup(BackupSink sink, BackupProgress progress) {
+        return store.backup(sink, catchUp(), progress);
+    }
+
+    /** Waits until this replica has caught up with its master, and describes it for a backup. */
+    private BackupOrigin catchUp() {
         long startedMs = clock.wallMs();
         Check.input(
                 !site.state().entry().isStale(),
@@ -80,16 +94,12 @@ public final class ReplicaMaintenance {
                 options.group(),
                 options.node(),
                 CATCH_UP_TIMEOUT_MS);
-        BackupOrigin origin =
-                new BackupOrigin(
-                        options.node(),
-                        options.group(),
-                        replica.strategy(options.strategy()),
-                        startedMs,
-                        catchUp == CatchUpResult.CAUGHT_UP);
-        return base == null
-                ? store.backup(directory, origin, progress)
-                : store.backup(directory, base, origin, progress);
+        return new BackupOrigin(
+                options.node(),
+                options.group(),
+                replica.strategy(options.strategy()),
+                startedMs,
+                catchUp == CatchUpResult.CAUGHT_UP);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.waystation.spi.store;
 
 import io.waystation.spi.GroupName;
+import io.waystation.spi.WaystationException;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -30,5 +31,13 @@ public interface GroupBackups {
     default BackupSummary backup(
             GroupName group, Path directory, Path base, BackupProgress progress) {
         return backup(group, directory, progress);
+    }
+
+    /**
+     * Passes the files of a group's backup to a sink, without writing them to a directory first.
+     */
+    default BackupSink.Result backup(GroupName group, BackupSink sink, BackupProgress progress) {
+        throw new WaystationException(
+                WaystationException.Category.ERROR, "This broker does not support cluster backups");
     }
 }

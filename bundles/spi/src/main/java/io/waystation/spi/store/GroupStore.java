@@ -102,6 +102,16 @@ public interface GroupStore extends AutoCloseable {
         return backup(directory, origin, progress);
     }
 
+    /**
+     * Passes the files of a backup to a sink, without writing them to a directory first. Otherwise
+     * behaves like {@link #backup(Path, BackupOrigin, BackupProgress)}.
+     */
+    default BackupSink.Result backup(
+            BackupSink sink, BackupOrigin origin, BackupProgress progress) {
+        throw new WaystationException(
+                WaystationException.Category.ERROR, "This store does not support cluster backups");
+    }
+
     /** Starts a scrub, which verifies the checksums of all data that is currently stored. */
     default StoreScrub scrub() {
         return () -> StoreScrub.DONE;

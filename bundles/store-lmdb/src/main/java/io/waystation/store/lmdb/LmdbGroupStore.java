@@ -7,6 +7,7 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupProgress;
+import io.waystation.spi.store.BackupSink;
 import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.MessageFinder;
@@ -19,6 +20,7 @@ import io.waystation.spi.store.StoreScrub;
 import io.waystation.spi.store.StoreStatus;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupBase;
+import io.waystation.store.lmdb.backup.BackupStream;
 import io.waystation.store.lmdb.backup.BackupWriter;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
@@ -48,6 +50,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -396,6 +399,24 @@ final class LmdbGroupStore implements GroupStore {
     private BackupSummary backup(
             Path target, BackupBase base, BackupOrigin origin, BackupProgress progress) {
         BackupWriter.checkEmpty(target);
+        return withSnapshot(
+                base,
+                progress,
+                snapshot ->
+                        new BackupWriter(snapshot, target, base, progress)
+                                .write(origin, messageLog));
+    }
+
+    @Override
+    public BackupSink.Result backup(BackupSink sink, BackupOrigin origin, BackupProgress progress) {
+        return withSnapshot(
+                BackupBase.NONE,
+                progress,
+                snapshot -> new BackupStream(snapshot, sink, progress).write(origin, messageLog));
+    }
+
+    /** Verifies the store, and runs a backup on a temporary snapshot of it. */
+    private <T> T withSnapshot(BackupBase base, BackupProgress progress, Function<Path, T> backup) {
         if (!isBackupRunning.compareAndSet(false, true)) {
             throw new WaystationException(Category.RETRY, "A backup of this group is in progress");
         }
@@ -405,7 +426,7 @@ final class LmdbGroupStore implements GroupStore {
             BackupWriter.verify(
                     scrub(segment -> !base.shares(directory, segment.file())), progress);
             writeSnapshot(snapshot);
-            return new BackupWriter(snapshot, target, base, progress).write(origin, messageLog);
+            return backup.apply(snapshot);
         } finally {
             Snapshot.remove(snapshot);
             isBackupRunning.set(false);

@@ -103,7 +103,7 @@ public final class BackupWriter {
             if (Files.exists(directory.resolveSibling(BackupSet.FILE_NAME))) {
                 Files.createFile(snapshot.resolve(BackupSet.MEMBER_MARK));
             }
-            Manifest manifest = new Manifest(origin, endPosition(), copyAll());
+            Manifest manifest = new Manifest(origin, endPosition(snapshot), copyAll());
             ManifestFile.write(directory, manifest);
             return new BackupSummary(
                     manifest.position(), manifest.files().size(), manifest.bytes());
@@ -116,7 +116,7 @@ public final class BackupWriter {
         }
     }
 
-    private long endPosition() {
+    static long endPosition(Path snapshot) {
         long[] end = {new SnapshotReader(snapshot).endPosition()};
         LogTail.visitRecords(snapshot, record -> end[0] = record.endPosition());
         return end[0];
