@@ -33,10 +33,12 @@ import io.waystation.management.quarantine.QuarantineAgent;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalBroker;
+import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.PeriodicRefresh;
 import io.waystation.management.state.SecretFile;
 import io.waystation.management.topology.NodeAgent;
 import io.waystation.management.transfer.SettingsBackup;
+import io.waystation.management.transfer.StateCapture;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
@@ -165,6 +167,13 @@ public final class Management {
                 new SettingsBackup(
                         shared.keyValues(),
                         Optional.of(controller).filter(_ -> settings.cluster_nodes().length > 0),
+                        new StateCapture(
+                                        transport,
+                                        topology,
+                                        nodeCalls,
+                                        new LocalSettings(context),
+                                        data)
+                                ::capture,
                         data,
                         settings.backup_passphraseFile());
         backups =

@@ -4,6 +4,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.rpc.NodeCall;
 import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.rpc.TokenCipher;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.SecretFile;
 import io.waystation.spi.file.DurableFiles;

@@ -9,6 +9,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.rpc.TokenCipher;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.tls.CertificateIssuer;
 

@@ -25,7 +25,8 @@ public final class DamageAlarms implements NodeAlarmSource {
     private final Map<Path, Finding> findings = new ConcurrentSkipListMap<>();
 
     /**
-     * Raises the alarm for a damaged file, or extends its duration if it is already active.
+     * Raises the alarm for a damaged file, or extends its duration if it is already active. Logs
+     * each finding that differs from the file's previous one.
      *
      * @param what describes the damage and what was lost; it is appended to the file's name to form
      *     a sentence
@@ -34,7 +35,8 @@ public final class DamageAlarms implements NodeAlarmSource {
         String message = file + " " + what + ". Check the disk.";
         ReplicaAlarm alarm =
                 new ReplicaAlarm("FILE_DAMAGED", String.valueOf(file.getFileName()), 0, message);
-        if (findings.put(file, new Finding(alarm, System.nanoTime())) == null) {
+        Finding previous = findings.put(file, new Finding(alarm, System.nanoTime()));
+        if (previous == null || !previous.alarm().equals(alarm)) {
             LOG.error("{}", message);
         }
     }

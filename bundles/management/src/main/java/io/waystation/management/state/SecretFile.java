@@ -55,7 +55,8 @@ public final class SecretFile {
         write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static void write(Path file, byte[] bytes) {
+    /** Atomically writes a binary file that only the node's operating-system user can read. */
+    public static void write(Path file, byte[] bytes) {
         try {
             DurableFiles.replace(
                     file,

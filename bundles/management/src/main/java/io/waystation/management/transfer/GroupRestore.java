@@ -5,14 +5,11 @@ import io.waystation.controller.PortAllocator;
 import io.waystation.controller.TopologyChange;
 import io.waystation.management.state.Controller;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.topology.GroupDefinition;
 import io.waystation.spi.topology.Topology;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -40,14 +37,10 @@ record GroupRestore(Controller controller) {
     }
 
     /**
-     * Creates the groups listed in a file and then deletes the file. Idempotent. Returns false if
-     * the topology is not ready for them yet.
+     * Creates restored groups. Idempotent. Returns false if the topology is not ready for them yet.
      */
-    boolean createPending(Path file) throws IOException {
-        if (Files.notExists(file)) {
-            return true;
-        }
-        for (RestoredGroup group : RestoredGroup.read(file)) {
+    boolean create(List<RestoredGroup> groups) {
+        for (RestoredGroup group : groups) {
             Topology topology = controller.view().map(view -> view.state().topology()).orElse(null);
             // Wait until the groups defined in the node settings exist, so that a restored group is
             // not chosen to store the JMS data. Also wait until all member nodes of the restored
@@ -62,7 +55,7 @@ record GroupRestore(Controller controller) {
                 create(group, topology);
             }
         }
-        DurableFiles.delete(file);
+
         return true;
     }
 

@@ -5,6 +5,8 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.admin.ControllerView;
 import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.auth.Accounts;
 import io.waystation.management.state.Controller;
 import io.waystation.management.state.DamageAlarms;
 import io.waystation.management.state.KeyValueCache;
@@ -16,6 +18,7 @@ import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,10 +26,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
+import java.util.function.Function;
 
 /**
  * Writes users and settings into a backup, and imports them from a restored backup. Thread-safe;
@@ -49,6 +53,7 @@ public final class SettingsBackup {
     private final Optional<Controller> controller;
     private final Optional<DocumentPart> document;
     private final Optional<GroupRestore> groups;
+    private final Function<Optional<ControllerState>, ClusterState> clusterState;
     private final Path data;
     private final String passphraseFile;
     private final DamageAlarms damage = new DamageAlarms();
@@ -58,13 +63,16 @@ public final class SettingsBackup {
      * Creates the service.
      *
      * @param controller the cluster's controller; empty on a standalone node
+     * @param clusterState collects the topology and certificates, given the controller's state
      * @param passphraseFile the passphrase file, relative to the node's home; may be empty
      */
     public SettingsBackup(
             KeyValueCache store,
             Optional<Controller> controller,
+            Function<Optional<ControllerState>, ClusterState> clusterState,
             Path data,
             String passphraseFile) {
+        this.clusterState = clusterState;
         this.store = store;
         this.controller = controller;
         this.document =
@@ -96,27 +104,51 @@ public final class SettingsBackup {
             return Optional.empty();
         }
         try {
-            Source source = source();
-            Map<String, String> values = new TreeMap<>();
-            for (SettingsSection section : SettingsSection.values()) {
-                values.putAll(section.select(store.current().values()));
-            }
-            Map<String, String> configuration =
-                    source.state().map(SettingsBackup::configuration).orElse(Map.of());
-            byte[] node = Files.readAllBytes(data.resolveSibling("etc/waystation.properties"));
-            new BackupSettings(values, configuration, new String(node, StandardCharsets.UTF_8))
+            Captured captured = capture();
+            captured.settings()
                     .write(
                             file,
                             passphraseFile.isEmpty()
                                     ? ""
                                     : BackupSettings.readPassphrase(
                                             data.resolveSibling(passphraseFile)));
-            return source.warning();
+            return captured.warning();
         } catch (IOException | ManagementException | WaystationException e) {
             throw new WaystationException(
                     Category.ERROR,
                     "The messages are backed up, but users and settings are not: " + e,
                     e);
+        }
+    }
+
+    /**
+     * The controller's state for a backup.
+     *
+     * @param warning is present if this node's local copies were used, because they may be stale
+     */
+    public record Captured(BackupSettings settings, Optional<String> warning) {}
+
+    /**
+     * Returns the shared key-values, the configuration, the topology and the certificates. If the
+     * controller has no leader, they are taken from this node's local copies.
+     *
+     * @throws ManagementException FAILED if this node's files cannot be read
+     */
+    public Captured capture() {
+        Source source = source();
+        Map<String, String> values = new TreeMap<>(store.current().values());
+        values.replaceAll(Accounts::withoutLockout);
+        Path file = data.resolveSibling("etc/waystation.properties");
+        try {
+            return new Captured(
+                    new BackupSettings(
+                            values,
+                            source.state().map(SettingsBackup::configuration).orElse(Map.of()),
+                            new String(Files.readAllBytes(file), StandardCharsets.UTF_8),
+                            clusterState.apply(source.state()).encode()),
+                    source.warning());
+        } catch (IOException e) {
+            throw new ManagementException(Reason.FAILED, "Cannot read " + file + ": " + e, e);
         }
     }
 
@@ -155,15 +187,23 @@ public final class SettingsBackup {
         Path file = data.resolve(BackupSettings.PENDING);
         Path groupsFile = data.resolve(RestoredGroup.PENDING);
         try {
-            if (awaitsReplacement(groupsFile, () -> RestoredGroup.read(groupsFile), cluster)
-                    || awaitsReplacement(file, () -> BackupSettings.read(file, ""), cluster)) {
+            List<RestoredGroup> created = read(groupsFile, RestoredGroup::read, cluster);
+            if (created == null && Files.exists(groupsFile)) {
                 return;
             }
-            boolean hasGroups = groups.isEmpty() || groups.get().createPending(groupsFile);
-            if (!hasGroups || Files.notExists(file)) {
+            BackupSettings restored = read(file, path -> BackupSettings.read(path, ""), cluster);
+            if (restored == null && Files.exists(file)) {
                 return;
             }
-            BackupSettings restored = BackupSettings.read(file, "");
+            if (created != null && groups.isPresent()) {
+                if (!groups.get().create(created)) {
+                    return;
+                }
+                DurableFiles.delete(groupsFile);
+            }
+            if (restored == null) {
+                return;
+            }
             if (document.isEmpty()) {
                 store.change(shared -> changes(shared, restored));
             } else if (cluster.isEmpty()
@@ -188,38 +228,36 @@ public final class SettingsBackup {
         return damage;
     }
 
+    private interface Parser<T> {
+        T parse(Path file) throws IOException;
+    }
+
     /**
-     * Returns whether a file from a restore is damaged and its content has yet to be imported.
-     * Every restored node has the same files, so a damaged one is deleted once another node has
-     * completed the import.
+     * Reads a file of a restore. Returns null if it is absent or damaged. Every restored node has
+     * the same files, so a damaged one is deleted once another node has completed the import.
+     *
+     * @throws IOException if the file cannot be read, which does not mean that it is damaged
      */
-    private boolean awaitsReplacement(Path file, Callable<?> reader, Optional<ClusterId> cluster)
+    private <T> @Nullable T read(Path file, Parser<T> parser, Optional<ClusterId> cluster)
             throws IOException {
-        if (Files.notExists(file) || isReadable(reader)) {
-            return false;
+        try {
+            return Files.exists(file) ? parser.parse(file) : null;
+        } catch (WaystationException e) {
+            LOG.debug("A file of the restore is damaged", e);
         }
         store.refreshIfPossible();
         String importer = store.current().values().get(DOCUMENT_IMPORTED);
         if (cluster.isPresent() && cluster.get().toString().equals(importer)) {
             DurableFiles.delete(file);
             damage.raise(file, "was damaged. Another node has imported its copy: nothing is lost");
-            return false;
+        } else {
+            damage.raise(
+                    file,
+                    "is damaged, so the restore is incomplete. Unless another restored node"
+                        + " completes it, run 'waystation backup restore DIR --replace --settings'"
+                        + " again");
         }
-        damage.raise(
-                file,
-                "is damaged, so the restore is incomplete. Unless another restored node completes"
-                        + " it, run 'waystation backup restore DIR --replace --settings' again");
-        return true;
-    }
-
-    private static boolean isReadable(Callable<?> reader) {
-        try {
-            Object unused = reader.call();
-            return true;
-        } catch (Exception e) {
-            LOG.debug("A file of the restore is unreadable", e);
-            return false;
-        }
+        return null;
     }
 
     /**

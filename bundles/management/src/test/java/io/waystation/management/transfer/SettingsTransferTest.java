@@ -134,13 +134,16 @@ final class SettingsTransferTest {
         Files.writeString(etc.resolve("passphrase"), "\uFEFF口令 one\r\n");
         a.put("account.ann", ADMIN);
         b.put("account.bob", ADMIN);
-        new SettingsBackup(a.store, Optional.empty(), a.data, "etc/passphrase").addTo(etc);
+        new SettingsBackup(
+                        a.store, Optional.empty(), _ -> ClusterState.NONE, a.data, "etc/passphrase")
+                .addTo(etc);
 
         Path file = etc.resolve(BackupSettings.IN_BACKUP);
         assertThrows(WaystationException.class, () -> BackupSettings.read(file, "wrong"));
         Path pending = b.data.resolve(BackupSettings.PENDING);
         BackupSettings.read(file, "口令 one").write(pending, "");
-        new SettingsBackup(b.store, Optional.empty(), b.data, "").importPending(Optional.empty());
+        new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "")
+                .importPending(Optional.empty());
         assertEquals(Map.of("account.ann", ADMIN), b.store.current().values());
         assertFalse(Files.exists(pending));
     }
@@ -151,7 +154,8 @@ final class SettingsTransferTest {
             throws IOException {
         ClusterId cluster = ClusterId.generate(new SplittableRandom(1));
         Path file = Files.write(b.data.resolve(name), new byte[100]);
-        SettingsBackup backup = new SettingsBackup(b.store, Optional.empty(), b.data, "");
+        SettingsBackup backup =
+                new SettingsBackup(b.store, Optional.empty(), _ -> ClusterState.NONE, b.data, "");
 
         b.put("restored.configuration", "the cluster before the restore");
         backup.importPending(Optional.of(cluster));

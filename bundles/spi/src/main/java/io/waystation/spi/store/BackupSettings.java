@@ -42,13 +42,19 @@ import javax.crypto.spec.SecretKeySpec;
  * PBKDF2. Without a passphrase anyone can derive the key, so the encryption only detects
  * corruption.
  *
- * @param values accounts, API tokens, client users and console settings
+ * @param values the shared key-values, such as accounts, API tokens, client users, console
+ *     settings, the site configuration and the backup schedule
  * @param configuration the cluster's configuration document. Keys that name nodes are omitted,
  *     except those that list the members of broker groups
  * @param nodeSettings the text of the node's settings file
+ * @param cluster the management service's versioned document of the topology and certificates;
+ *     empty if an earlier release wrote the backup
  */
 public record BackupSettings(
-        Map<String, String> values, Map<String, String> configuration, String nodeSettings) {
+        Map<String, String> values,
+        Map<String, String> configuration,
+        String nodeSettings,
+        String cluster) {
     /** The name of the file that holds the users and settings in a backup directory. */
     public static final String IN_BACKUP = "settings.bin";
 
@@ -69,10 +75,17 @@ public record BackupSettings(
     private static final String VALUE = "value.";
     private static final String CONFIGURATION = "configuration.";
     private static final String NODE = "node";
+    private static final String CLUSTER = "cluster";
 
     public BackupSettings {
         values = Map.copyOf(values);
         configuration = Map.copyOf(configuration);
+    }
+
+    /** Creates settings without the topology and certificates. */
+    public BackupSettings(
+            Map<String, String> values, Map<String, String> configuration, String nodeSettings) {
+        this(values, configuration, nodeSettings, "");
     }
 
     /** Reads a passphrase from the first line of a file. The line must not be blank. */
@@ -93,10 +106,19 @@ public record BackupSettings(
      * passphrase may be empty.
      */
     public void write(Path file, String passphrase) throws IOException {
+        DurableFiles.replace(
+                file,
+                encode(passphrase),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Returns the bytes that {@link #write} stores. The passphrase may be empty. */
+    public byte[] encode(String passphrase) throws IOException {
         Properties all = new Properties();
         values.forEach((key, value) -> all.setProperty(VALUE + key, value));
         configuration.forEach((key, value) -> all.setProperty(CONFIGURATION + key, value));
         all.setProperty(NODE, nodeSettings);
+        all.setProperty(CLUSTER, cluster);
         ByteArrayOutputStream plain = new ByteArrayOutputStream();
         all.store(plain, null);
 
@@ -107,16 +129,15 @@ public record BackupSettings(
         try {
             byte[] sealed =
                     cipher(Cipher.ENCRYPT_MODE, header, passphrase).doFinal(plain.toByteArray());
-            DurableFiles.replace(
-                    file,
-                    ByteBuffer.allocate(HEADER_BYTES + sealed.length)
-                            .put(header)
-                            .put(sealed)
-                            .array(),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
+            Check.input(
+                    HEADER_BYTES + sealed.length <= FILE_BYTES_MAX,
+                    "The users and settings exceed 16 MiB");
+            return ByteBuffer.allocate(HEADER_BYTES + sealed.length)
+                    .put(header)
+                    .put(sealed)
+                    .array();
         } catch (GeneralSecurityException e) {
-            throw new IOException("Cannot encrypt " + file, e);
+            throw new IOException("Cannot encrypt the users and settings", e);
         }
     }
 
@@ -130,7 +151,18 @@ public record BackupSettings(
      * or the passphrase is wrong.
      */
     public static BackupSettings read(Path file, String passphrase) throws IOException {
-        byte[] bytes = bytes(file);
+        return decode(file.toString(), bytes(file), passphrase);
+    }
+
+    /**
+     * Decrypts the result of {@link #encode}, and fails like {@link #read}.
+     *
+     * @param file the name of the data in error messages
+     */
+    public static BackupSettings decode(String file, byte[] bytes, String passphrase)
+            throws IOException {
+        checkSize(file, bytes.length);
+        FormatVersion.check(file, bytes[0], VERSION);
         boolean hasPassphrase = bytes[1] == 1;
         Check.input(
                 !hasPassphrase || !passphrase.isEmpty(),
@@ -149,16 +181,22 @@ public record BackupSettings(
                     e);
         }
         return new BackupSettings(
-                part(all, VALUE), part(all, CONFIGURATION), all.getProperty(NODE, ""));
+                part(all, VALUE),
+                part(all, CONFIGURATION),
+                all.getProperty(NODE, ""),
+                all.getProperty(CLUSTER, ""));
     }
 
-    private static byte[] bytes(Path file) throws IOException {
-        long size = Files.size(file);
+    private static void checkSize(String file, long size) {
         Check.input(
                 size > HEADER_BYTES + TAG_BITS / Byte.SIZE && size <= FILE_BYTES_MAX,
                 "%s is damaged: it has %s bytes",
                 file,
                 size);
+    }
+
+    private static byte[] bytes(Path file) throws IOException {
+        checkSize(file.toString(), Files.size(file));
         byte[] bytes = Files.readAllBytes(file);
         FormatVersion.check(file.toString(), bytes[0], VERSION);
         return bytes;

@@ -3,6 +3,9 @@ package io.waystation.spi.tls;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.nio.file.Path;
+import java.util.Optional;
+
 /**
  * Changes TLS for the whole cluster. A change blocks until it is durable and active on this node;
  * other nodes apply it as soon as they are connected. Thread-safe. A refused change throws {@code
@@ -35,4 +38,29 @@ public interface TlsAdmin {
      * #prepareAuthority} added. Every node then issues itself a new certificate.
      */
     void activateAuthority();
+
+    /**
+     * Returns the cluster's TLS mode and CA for a backup, including the CA's private key. The text
+     * is empty if the cluster has no CA.
+     */
+    default String exportState() {
+        return "";
+    }
+
+    /**
+     * Returns the TLS mode that applies after a restore has installed an exported state. It is
+     * never less strict than the current one. Returns empty if a restore must keep the current
+     * state, because the export is empty or has this cluster's CA or one that it was rotated from.
+     * Changes nothing.
+     */
+    default Optional<TlsPolicy> modeAfterRestore(String exported) {
+        return Optional.empty();
+    }
+
+    /**
+     * Writes an exported state for a restore, with the mode of {@link #modeAfterRestore}. It takes
+     * effect once the files in {@code directory} have replaced those in the stopped node's data
+     * directory.
+     */
+    default void stageRestore(String exported, Path directory) {}
 }

@@ -79,7 +79,27 @@ GjuXyi1yQheX7Oa0NfbnG4SI07TyEst/Tnfvjw8r/pHoiR//oLubt8ZhIhsdpaU7Sg==
                 RestoredGroup.read(directory.resolve(RestoredGroup.PENDING)));
 
         Files.writeString(file, "g2 raft\n");
-        assertThrows(IOException.class, () -> RestoredGroup.read(file));
+        assertThrows(WaystationException.class, () -> RestoredGroup.read(file));
+    }
+
+    @Test
+    void detectsDamageInTheListOfRestoredGroups() throws IOException {
+        Path file = directory.resolve(RestoredGroup.PENDING);
+        List<RestoredGroup> groups =
+                List.of(new RestoredGroup(new GroupName("g2"), "raft", List.of(new NodeId("n1"))));
+        RestoredGroup.write(file, groups);
+        assertEquals(groups, RestoredGroup.read(file));
+
+        byte[] intact = Files.readAllBytes(file);
+        for (int bit = 0; bit < intact.length * Byte.SIZE; bit++) {
+            byte[] damaged = intact.clone();
+            damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(file, damaged);
+            assertThrows(WaystationException.class, () -> RestoredGroup.read(file), "bit " + bit);
+            Files.write(file, Arrays.copyOf(intact, bit / Byte.SIZE));
+            assertThrows(
+                    WaystationException.class, () -> RestoredGroup.read(file), "cut at " + bit);
+        }
     }
 
     @Test

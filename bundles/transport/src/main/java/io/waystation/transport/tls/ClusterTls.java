@@ -14,6 +14,7 @@ import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -148,5 +150,37 @@ record ClusterTls(
                         + " when more are up",
                 reached,
                 all);
+    }
+
+    @Override
+    public String exportState() {
+        TlsSnapshot view = service.view();
+        SharedState state = view.state();
+        // Export the mode in effect, which this node's settings may have raised.
+        return state == null
+                ? ""
+                : new SharedState(view.mode(), state.modeRevision(), state.authority()).encode();
+    }
+
+    @Override
+    public Optional<TlsPolicy> modeAfterRestore(String exported) {
+        if (exported.isEmpty()) {
+            return Optional.empty();
+        }
+        TlsSnapshot view = service.view();
+        SharedState current = view.state();
+        SharedState saved = SharedState.decode(exported);
+        // A rotation may have withdrawn a compromised CA, so it is never undone.
+        return current != null && current.authority().lineage().equals(saved.authority().lineage())
+                ? Optional.empty()
+                : Optional.of(saved.mode().atLeast(view.mode()));
+    }
+
+    @Override
+    public void stageRestore(String exported, Path directory) {
+        SharedState saved = SharedState.decode(exported);
+        service.directoryIn(directory)
+                .writeState(
+                        saved.with(saved.mode().atLeast(service.view().mode()), clock.millis()));
     }
 }

@@ -52,8 +52,12 @@ final class TlsDirectory {
     private @Nullable TlsIdentity issued;
 
     TlsDirectory(TlsSetup setup) {
+        this(setup, setup.directory());
+    }
+
+    TlsDirectory(TlsSetup setup, Path directory) {
         this.setup = setup;
-        directory = setup.directory();
+        this.directory = directory;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.waystation.transport.tls;
 
 import io.waystation.spi.NodeId;
+import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.tls.NodeTls;
 import io.waystation.spi.tls.Pem;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -200,6 +202,11 @@ public final class TlsService implements NodeTls, AutoCloseable {
                 });
         problems.removeIf(String::isEmpty);
         return new NodeReport(setup.minimum(), mode, chains, String.join("; ", problems));
+    }
+
+    /** Returns the TLS files of another data directory. */
+    TlsDirectory directoryIn(Path data) {
+        return new TlsDirectory(setup, data.resolve(setup.directory().getFileName()));
     }
 
     TlsSnapshot view() {

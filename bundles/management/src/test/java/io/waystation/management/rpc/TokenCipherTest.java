@@ -1,4 +1,4 @@
-package io.waystation.management.site;
+package io.waystation.management.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

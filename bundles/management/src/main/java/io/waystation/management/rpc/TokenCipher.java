@@ -1,4 +1,4 @@
-package io.waystation.management.site;
+package io.waystation.management.rpc;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -18,10 +18,11 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * Encrypts a pairing token for one node, because the transport between nodes may run without TLS.
- * Uses DHKEM (RFC 9180) and AES-GCM. The private key exists only in memory. Thread-safe.
+ * Encrypts a secret, such as a pairing token, for one node, because the transport between nodes may
+ * run without TLS. Uses DHKEM (RFC 9180) and AES-GCM. The private key exists only in memory.
+ * Thread-safe.
  */
-final class TokenCipher {
+public final class TokenCipher {
     private static final String CURVE = "X25519";
     private static final int KEY_BYTES = 32;
 
@@ -33,7 +34,7 @@ final class TokenCipher {
     /** An encrypted token; both parts are Base64. */
     public record Sealed(String encapsulation, String ciphertext) {}
 
-    TokenCipher() {
+    public TokenCipher() {
         try {
             keys = KeyPairGenerator.getInstance(CURVE).generateKeyPair();
         } catch (GeneralSecurityException e) {
@@ -41,11 +42,11 @@ final class TokenCipher {
         }
     }
 
-    String publicKey() {
+    public String publicKey() {
         return encode(keys.getPublic().getEncoded());
     }
 
-    static Sealed seal(String token, String publicKey) {
+    public static Sealed seal(String token, String publicKey) {
         try {
             PublicKey recipient =
                     KeyFactory.getInstance(CURVE)
@@ -59,11 +60,11 @@ final class TokenCipher {
             return new Sealed(encode(key.encapsulation()), encode(ciphertext));
         } catch (GeneralSecurityException e) {
             throw new ManagementException(
-                    Reason.FAILED, "Cannot encrypt the pairing token: " + e, e);
+                    Reason.FAILED, "Cannot encrypt a secret for another node: " + e, e);
         }
     }
 
-    String open(Sealed sealed) {
+    public String open(Sealed sealed) {
         try {
             SecretKey key =
                     KEM.getInstance("DHKEM")
@@ -75,7 +76,7 @@ final class TokenCipher {
         } catch (GeneralSecurityException e) {
             throw new ManagementException(
                     Reason.FAILED,
-                    "A node cannot decrypt the pairing token; it may have restarted. Repeat this"
+                    "A node cannot decrypt the request; it may have restarted. Repeat this"
                             + " step",
                     e);
         }
