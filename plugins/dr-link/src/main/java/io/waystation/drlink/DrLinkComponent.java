@@ -6,12 +6,10 @@ import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteKeys;
 import io.waystation.spi.site.SiteMessageHandler;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -26,12 +24,11 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
- * The OSGi component that runs the disaster-recovery link if the node's settings configure one.
- * Otherwise it opens no port and starts no thread.
+ * The OSGi component that runs the disaster-recovery link while the site's configuration has a key
+ * for it. Otherwise it opens no port and starts no thread.
  */
 @Component(
         service = {},
@@ -39,8 +36,13 @@ import java.util.Optional;
         configurationPid = "io.waystation.node",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DrLinkComponent {
-    private final @Nullable DrLink link;
-    private final @Nullable ServiceRegistration<DisasterRecovery> registration;
+    private final Settings settings;
+    private final BundleContext context;
+    private final SiteConfigurations.Subscription subscription;
+
+    // The following fields are guarded by this object's monitor.
+    private @Nullable DrLink link;
+    private @Nullable ServiceRegistration<DisasterRecovery> registration;
 
     /** The node's broker groups, or null on a node without a broker. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
@@ -71,54 +73,38 @@ public final class DrLinkComponent {
 
         String data_folder();
 
-        String dr_site();
-
-        String[] dr_nodes();
-
-        String[] dr_groups();
-
-        String[] dr_witness();
-
         int dr_port();
-
-        String dr_tls_keystore();
-
-        String dr_tls_passwordFile();
-
-        long dr_lag_bytesMax();
-
-        String dr_lag_action();
-
-        long dr_bandwidth_bytesPerSecond();
     }
 
     @Activate
     public DrLinkComponent(
-            Settings settings, BundleContext context, @Reference NodeTransport transport) {
-        if (settings.dr_nodes().length == 0 && !settings.dr_site().equals(LinkOptions.WITNESS)) {
-            link = null;
-            registration = null;
-            return;
+            Settings settings,
+            BundleContext context,
+            @Reference SiteConfigurations configurations) {
+        this.settings = settings;
+        this.context = context;
+        subscription = configurations.subscribe("the DR link", this::apply);
+    }
+
+    /** Throws if the port is in use, which raises an alarm and is retried. */
+    private synchronized void apply(SiteConfiguration configuration) {
+        if (configuration.keys().isEmpty()) {
+            stop();
+        } else if (link != null) {
+            link.reconfigure(options(configuration));
+        } else {
+            link =
+                    new DrLink(
+                            options(configuration),
+                            new LinkHost(
+                                    settings.node_zone(),
+                                    this::replicas,
+                                    () -> Optional.ofNullable(routes),
+                                    () -> Optional.ofNullable(shared),
+                                    this::isDiskStalled,
+                                    () -> Optional.ofNullable(messages)));
+            registration = context.registerService(DisasterRecovery.class, link, null);
         }
-        Path data = Path.of(settings.data_folder());
-        SiteKeys keys =
-                SiteKeys.of(
-                        new TlsFiles(
-                                        data.resolveSibling(settings.dr_tls_keystore()),
-                                        null,
-                                        data.resolveSibling(settings.dr_tls_passwordFile()))
-                                .read("dr.tls.keystore"));
-        link =
-                new DrLink(
-                        options(settings, keys),
-                        new LinkHost(
-                                settings.node_zone(),
-                                this::replicas,
-                                () -> Optional.ofNullable(routes),
-                                () -> Optional.ofNullable(shared),
-                                this::isDiskStalled,
-                                () -> Optional.ofNullable(messages)));
-        registration = context.registerService(DisasterRecovery.class, link, null);
     }
 
     private boolean isDiskStalled() {
@@ -131,30 +117,28 @@ public final class DrLinkComponent {
         return current == null ? List.of() : current.list();
     }
 
-    private static LinkOptions options(Settings settings, SiteKeys keys) {
+    private LinkOptions options(SiteConfiguration configuration) {
         return new LinkOptions(
                 new NodeId(settings.node_id()),
                 new InetSocketAddress(settings.bind_address(), settings.dr_port()),
                 Path.of(settings.data_folder(), "dr-votes"),
-                SiteConfiguration.NONE
-                        .withKeys(keys)
-                        .with(
-                                Map.of(
-                                        "site", settings.dr_site(),
-                                        "groups", String.join(",", settings.dr_groups()),
-                                        "nodes", String.join(",", settings.dr_nodes()),
-                                        "witness", String.join(",", settings.dr_witness()),
-                                        "lag.bytesMax", "" + settings.dr_lag_bytesMax(),
-                                        "lag.action", settings.dr_lag_action(),
-                                        "bandwidth.bytesPerSecond",
-                                                "" + settings.dr_bandwidth_bytesPerSecond())));
+                configuration);
+    }
+
+    private synchronized void stop() {
+        if (registration != null) {
+            registration.unregister();
+            registration = null;
+        }
+        if (link != null) {
+            link.close();
+            link = null;
+        }
     }
 
     @Deactivate
     public void close() {
-        if (registration != null && link != null) {
-            registration.unregister();
-            link.close();
-        }
+        subscription.close();
+        stop();
     }
 }

@@ -14,6 +14,7 @@ import io.waystation.spi.route.ClientNetworks;
 import io.waystation.spi.route.ClientZones;
 import io.waystation.spi.route.RouteRegistry;
 import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteGroups;
 import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.store.GroupStoreProvider;
@@ -69,6 +70,7 @@ public final class BrokerComponent {
     private final BundleContext context;
     private final ServiceRegistration<GroupBackups> backups;
     private final ServiceRegistration<SiteGroups> sites;
+    private final SiteConfigurations.Subscription siteChanges;
     private final NodeQuarantine quarantine;
     private final ServiceRegistration<GroupQuarantines> quarantines;
     private final ServiceRegistration<NodeAlarmSource> quarantineAlarm;
@@ -76,6 +78,7 @@ public final class BrokerComponent {
     private @Nullable ServiceRegistration<BrokerComponent> registration;
     private @Nullable ServiceRegistration<BrokerComponent> problem;
     private boolean isClosed;
+    private volatile SiteConfiguration site;
 
     /**
      * Opens the node's brokers and registers their services.
@@ -93,7 +96,9 @@ public final class BrokerComponent {
             @Reference MastershipProvider controllers,
             @Reference ClientAccess access,
             @Reference ClusterTopology topology,
-            @Reference ClientNetworks networks) {
+            @Reference ClientNetworks networks,
+            @Reference SiteConfigurations configurations) {
+        site = configurations.current();
         this.context = context;
         NodeServices node =
                 new NodeServices(
@@ -108,7 +113,7 @@ public final class BrokerComponent {
                                 transport.features(),
                                 transport.clock()),
                         threads,
-                        () -> site(settings, protection));
+                        () -> site);
         try {
             GroupLayout layout = new GroupLayout(settings, topology, transport.features());
             groups = new NodeGroups(new HostedGroups(settings, layout), node, this::ready);
@@ -116,6 +121,10 @@ public final class BrokerComponent {
             threads.close();
             throw e;
         }
+        siteChanges =
+                configurations.subscribe(
+                        "the broker",
+                        next -> SiteUpdate.apply(next, groups::all, () -> site = next));
         scrubber =
                 new Scrubber(
                         new Scrubber.Options(
@@ -148,17 +157,6 @@ public final class BrokerComponent {
                 .flatMap(group -> Stream.ofNullable(group.broker()))
                 .map(broker -> broker.maintenance().scrubTarget())
                 .toList();
-    }
-
-    private static SiteConfiguration site(BrokerSettings settings, ProtectionSettings protection) {
-        return SiteConfiguration.NONE.with(
-                Map.of(
-                        "site", settings.dr_site(),
-                        "primary", settings.dr_primary(),
-                        "nodes", String.join(",", settings.dr_nodes()),
-                        "witness", String.join(",", settings.dr_witness()),
-                        "groups", String.join(",", protection.dr_groups()),
-                        "startupWaitMs", Long.toString(settings.dr_startupWaitMs())));
     }
 
     /**
@@ -223,6 +221,7 @@ public final class BrokerComponent {
 
     @Deactivate
     public void close() {
+        siteChanges.close();
         scrubber.close();
         health.unregister();
         sites.unregister();

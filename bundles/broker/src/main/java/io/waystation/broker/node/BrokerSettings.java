@@ -68,15 +68,5 @@ public @interface BrokerSettings {
 
     int broker_transaction_hoursMax();
 
-    String dr_site();
-
-    String dr_primary();
-
-    String[] dr_nodes();
-
-    String[] dr_witness();
-
-    long dr_startupWaitMs();
-
     String broker_vipChannel();
 }

@@ -10,7 +10,4 @@ public @interface ProtectionSettings {
     int scrub_intervalHours();
 
     long scrub_bytesPerSecond();
-
-    /** Returns the groups to mirror to the other site; empty means all groups. */
-    String[] dr_groups();
 }

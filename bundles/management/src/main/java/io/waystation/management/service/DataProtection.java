@@ -1,15 +1,10 @@
 package io.waystation.management.service;
 
-import io.waystation.management.auth.ActionGuard;
 import io.waystation.management.backup.BackupSchedule;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.site.LinkSetup;
-import io.waystation.management.state.Controller;
 import io.waystation.management.state.LocalSettings;
 import io.waystation.management.state.PeriodicRefresh;
-import io.waystation.management.transfer.SiteSettings;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.transport.NodeTransport;
@@ -17,7 +12,6 @@ import io.waystation.spi.transport.NodeTransport;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -28,13 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Runs the background tasks that protect data, with or without a console: scheduled backups, the
- * import of restored settings, and the pairing and settings exchange of a disaster-recovery link.
- * It starts nothing on a node that needs none of these.
+ * import of restored settings, and the pairing of a disaster-recovery link. It starts nothing on a
+ * node that needs none of these.
  */
 @Component(
         service = {},
@@ -48,7 +40,6 @@ public final class DataProtection {
     private final NodeTransport transport;
     private final Path data;
     private final PeriodicRefresh poller = new PeriodicRefresh("data-protection", this::poll);
-    private volatile @Nullable ServiceRegistration<SharedSettings> registration;
 
     // The following fields are confined to the poller's thread.
     private @Nullable Management management;
@@ -60,12 +51,6 @@ public final class DataProtection {
      */
     public @interface Settings {
         String data_folder();
-
-        String[] cluster_nodes();
-
-        String[] dr_nodes();
-
-        String[] dr_groups();
 
         String backup_directory();
 
@@ -87,9 +72,7 @@ public final class DataProtection {
         this.transport = transport;
         data = Path.of(settings.data_folder());
         new LinkSetup(new LocalSettings(context), data).serve(calls);
-        if (isRestoring()
-                || settings.dr_nodes().length > 0
-                || !settings.backup_directory().isEmpty()) {
+        if (isRestoring() || !settings.backup_directory().isEmpty()) {
             poller.start();
         }
     }
@@ -125,49 +108,10 @@ public final class DataProtection {
                             settings.backup_keep(),
                             InstantSource.system());
         }
-        if (settings.dr_nodes().length > 0) {
-            parts.monitoring().watchLinks(this::links);
-            SharedSettings shared =
-                    new SiteSettings(
-                            parts.shared(),
-                            Optional.of(new Controller(context))
-                                    .filter(_ -> settings.cluster_nodes().length > 0),
-                            group ->
-                                    settings.dr_groups().length == 0
-                                            || List.of(settings.dr_groups()).contains(group),
-                            change ->
-                                    parts.guard()
-                                            .record(
-                                                    SiteSettings.AUTHOR,
-                                                    "automatic",
-                                                    "FOLLOW_SITE",
-                                                    change,
-                                                    ActionGuard.DONE),
-                            InstantSource.system());
-            registration = context.registerService(SharedSettings.class, shared, null);
-        }
-    }
-
-    private List<DisasterRecovery.LinkState> links() {
-        ServiceReference<DisasterRecovery> found =
-                context.getServiceReference(DisasterRecovery.class);
-        DisasterRecovery link = found == null ? null : context.getService(found);
-        if (link == null) {
-            return List.of();
-        }
-        try {
-            return link.lastStatus();
-        } finally {
-            context.ungetService(found);
-        }
     }
 
     @Deactivate
     public void close() {
         poller.close();
-        ServiceRegistration<SharedSettings> registered = registration;
-        if (registered != null) {
-            registered.unregister();
-        }
     }
 }

@@ -194,10 +194,19 @@ public final class Controller {
      * has no leader.
      */
     public KeyValueCache.Source keyValues() {
+        return keyValues("the accounts and settings");
+    }
+
+    /**
+     * Returns the key-value store like {@link #keyValues()}.
+     *
+     * @param name a description of the entries that the caller follows, used in log messages
+     */
+    public KeyValueCache.Source keyValues(String name) {
         return new KeyValueCache.Source() {
             @Override
             public Subscription subscribe(MetadataListener listener) {
-                return Controller.this.subscribe("the accounts and settings", listener);
+                return Controller.this.subscribe(name, listener);
             }
 
             @Override

@@ -114,6 +114,18 @@ public record SiteConfiguration(
         progress = Collections.unmodifiableMap(new TreeMap<>(progress));
     }
 
+    /** Returns the configuration in a node's parsed settings, without the key. */
+    public static SiteConfiguration of(Map<String, ?> nodeSettings) {
+        Map<String, String> texts = new TreeMap<>();
+        KEYS.forEach(
+                key ->
+                        texts.put(
+                                key,
+                                SettingText.format(
+                                        SettingsCatalog.get(key).valueIn(nodeSettings))));
+        return NONE.with(texts);
+    }
+
     /**
      * Applies user input. It checks each value; {@link #validated} checks their combination.
      *

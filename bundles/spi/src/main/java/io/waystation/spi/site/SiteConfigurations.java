@@ -56,7 +56,7 @@ public interface SiteConfigurations {
     /**
      * Calls the listener with the current configuration before it returns, and then with each
      * change, one call at a time. A revision counts as applied once all listeners have returned. If
-     * one throws, {@link #status} and an alarm report it, and it is called again every second.
+     * one throws, {@link #status} and an alarm report it, and it is called again every few seconds.
      *
      * @param name identifies the listener in those reports, such as "the DR link"
      */

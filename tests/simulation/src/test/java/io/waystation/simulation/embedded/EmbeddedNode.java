@@ -17,6 +17,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.route.RouteRegistry;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.spi.transport.NodeTransport;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
@@ -128,6 +129,16 @@ public final class EmbeddedNode {
             throw new NodeApi.Refused(id + " is not running");
         }
         return current;
+    }
+
+    /** Returns the running node's access to its site's configuration. */
+    public SiteConfigurations sites() {
+        return service(SiteConfigurations.class).orElseThrow();
+    }
+
+    /** Returns a service of the running node, if it is registered. */
+    public <T> Optional<T> service(Class<T> type) {
+        return Objects.requireNonNull(runtime).service(type);
     }
 
     /**

@@ -1,0 +1,125 @@
+package io.waystation.management.service;
+
+import io.waystation.management.auth.ActionGuard;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.PeriodicRefresh;
+import io.waystation.management.transfer.SiteSettings;
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SharedSettings;
+import io.waystation.spi.site.SiteConfigurations;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Offers this site's users and settings to the disaster-recovery link, and exports the link's
+ * metrics. It starts nothing until the site is paired. Runs with or without a console.
+ */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class PairedSite {
+    private final boolean isCluster;
+    private final BundleContext context;
+    private final ServiceReference<Management> reference;
+    private final SiteConfigurations sites;
+    private final SiteConfigurations.Subscription subscription;
+    private final PeriodicRefresh starter = new PeriodicRefresh("paired-site", this::start);
+    private final AtomicBoolean isStarting = new AtomicBoolean();
+    private volatile @Nullable ServiceRegistration<SharedSettings> registration;
+
+    /**
+     * The node settings that this component reads. Declarative Services maps {@code _} in a method
+     * name to {@code .} in the key.
+     */
+    public @interface Settings {
+        String[] cluster_nodes();
+    }
+
+    @Activate
+    public PairedSite(
+            Settings settings,
+            BundleContext context,
+            @Reference ServiceReference<Management> reference,
+            @Reference SiteConfigurations sites) {
+        isCluster = settings.cluster_nodes().length > 0;
+        this.context = context;
+        this.reference = reference;
+        this.sites = sites;
+        subscription =
+                sites.subscribe(
+                        "the users and settings",
+                        configuration -> {
+                            if (configuration.isPaired() && !isStarting.getAndSet(true)) {
+                                starter.start();
+                            }
+                        });
+    }
+
+    private void start() {
+        Management management = registration == null ? context.getService(reference) : null;
+        if (management == null) {
+            return;
+        }
+        Operator.Parts parts = management.parts();
+        parts.monitoring().watchLinks(this::links);
+        SharedSettings shared =
+                new SiteSettings(
+                        parts.shared(),
+                        Optional.of(new Controller(context)).filter(_ -> isCluster),
+                        this::isMirrored,
+                        change ->
+                                parts.guard()
+                                        .record(
+                                                SiteSettings.AUTHOR,
+                                                "automatic",
+                                                "FOLLOW_SITE",
+                                                change,
+                                                ActionGuard.DONE),
+                        InstantSource.system());
+        registration = context.registerService(SharedSettings.class, shared, null);
+    }
+
+    private boolean isMirrored(String group) {
+        List<String> groups = sites.current().groups();
+        return groups.isEmpty() || groups.contains(group);
+    }
+
+    private List<DisasterRecovery.LinkState> links() {
+        ServiceReference<DisasterRecovery> found =
+                context.getServiceReference(DisasterRecovery.class);
+        DisasterRecovery link = found == null ? null : context.getService(found);
+        if (link == null) {
+            return List.of();
+        }
+        try {
+            return link.lastStatus();
+        } finally {
+            context.ungetService(found);
+        }
+    }
+
+    @Deactivate
+    public void close() {
+        subscription.close();
+        starter.close();
+        ServiceRegistration<SharedSettings> registered = registration;
+        if (registered != null) {
+            registered.unregister();
+        }
+    }
+}

@@ -1,0 +1,256 @@
+package io.waystation.management.site.store;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.controller.admin.MetadataSource;
+import io.waystation.management.ManagementException;
+import io.waystation.management.state.Controller;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.PeriodicRefresh;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.tls.NodeTls;
+import io.waystation.spi.transport.NodeTransport;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Provides the site's configuration on every node, with or without a console, and exchanges it with
+ * the controller. Thread-safe.
+ */
+@Component(
+        service = {SiteConfigurations.class, NodeAlarmSource.class},
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
+    private static final int ATTEMPTS_MAX = 50;
+
+    /**
+     * How many snapshots must show an unused key-value store before a lost configuration is written
+     * to it. The consoles import their accounts only into an unused store, so they go first.
+     */
+    static final int UNUSED_SNAPSHOTS_MIN = 20;
+
+    private final ClusterFeatures features;
+    private final boolean hasBroker;
+    private final LocalSite local;
+    private final SiteListeners listeners;
+    private final Optional<KeyValueCache.Source> controller;
+    private final Optional<MetadataSource.Subscription> subscription;
+    private final PeriodicRefresh poller =
+            new PeriodicRefresh("site-configuration", this::pollLocally);
+
+    /** The latest snapshot that {@link #local} has followed. */
+    private volatile KeyValues store = KeyValues.EMPTY;
+
+    /** Accessed only by the controller state listener. */
+    private int unusedSnapshots;
+
+    @Activate
+    public NodeSites(
+            Map<String, Object> settings,
+            BundleContext context,
+            @Reference NodeTransport transport) {
+        this(
+                settings,
+                transport.features(),
+                transport.tls(),
+                Optional.of(new Controller(context).keyValues("the site configuration"))
+                        .filter(_ -> !list(settings, "cluster.nodes").isEmpty()),
+                InstantSource.system());
+    }
+
+    /**
+     * Loads this node's copy, and follows the controller until it is closed.
+     *
+     * @param controller empty on a standalone node
+     */
+    NodeSites(
+            Map<String, Object> settings,
+            ClusterFeatures features,
+            NodeTls tls,
+            Optional<KeyValueCache.Source> controller,
+            InstantSource clock) {
+        this.features = features;
+        this.controller = controller;
+        hasBroker = list(settings, "node.roles").contains("broker");
+        Path data = Path.of(String.valueOf(settings.get("data.folder")));
+        local =
+                new LocalSite(
+                        new SiteFiles(settings, data.resolveSibling(""), tls),
+                        new SiteCopyFiles(data),
+                        features,
+                        controller.isEmpty(),
+                        clock);
+        listeners = new SiteListeners(this::current);
+        subscription =
+                controller.map(
+                        cluster ->
+                                cluster.subscribe(
+                                        snapshot -> follow(snapshot.keyValues(), cluster)));
+        poller.start();
+    }
+
+    private static List<String> list(Map<String, Object> settings, String key) {
+        return List.of((String[]) Objects.requireNonNull(settings.get(key)));
+    }
+
+    private void pollLocally() {
+        local.poll();
+        listeners.deliver();
+    }
+
+    private void follow(KeyValues snapshot, KeyValueCache.Source cluster) {
+        Optional<LocalSite.Proposal> proposal =
+                local.follow(SiteRevision.in(snapshot).orElse(null));
+        store = snapshot;
+        listeners.deliver();
+        unusedSnapshots = snapshot.revision() == 0 ? unusedSnapshots + 1 : 0;
+        if (proposal.isEmpty()) {
+            return;
+        }
+        SiteRevision revision = proposal.get().revision();
+        boolean mayWrite =
+                snapshot.revision() > 0
+                        || (revision.changedMs() > 0 && unusedSnapshots >= UNUSED_SNAPSHOTS_MIN);
+        if (mayWrite && cluster.change(snapshot.revision(), revision.changesTo(snapshot))) {
+            local.accept(proposal.get());
+            listeners.deliver();
+        }
+    }
+
+    @Override
+    public SiteConfiguration current() {
+        return local.state().inForce();
+    }
+
+    @Override
+    public SiteConfiguration refresh() {
+        return translated(
+                () -> {
+                    pollLocally();
+                    if (!local.isLocal()) {
+                        subscription.ifPresent(MetadataSource.Subscription::refresh);
+                    }
+                    return local.site();
+                });
+    }
+
+    @Override
+    public SiteConfiguration replace(SiteConfiguration next) {
+        features.require(FeatureLevel.V3, "Changing the sites");
+        SiteConfiguration valid = next.validated();
+        for (int i = 0; i < ATTEMPTS_MAX; i++) {
+            SiteConfiguration unused = refresh();
+            Optional<SiteRevision> stored = translated(() -> tryReplace(valid));
+            if (stored.isPresent()) {
+                listeners.deliver();
+                return stored.get().configuration();
+            }
+        }
+        throw new WaystationException(Category.RETRY, "Too many concurrent changes; try again");
+    }
+
+    /** Returns empty if another entry of the key-value store has changed first. */
+    private Optional<SiteRevision> tryReplace(SiteConfiguration next) {
+        // Read the snapshot first. If a later one is followed meanwhile, the change below fails.
+        KeyValues seen = store;
+        SiteRevision revision;
+        synchronized (local) {
+            checkChange(local.site(), next);
+            revision = local.next(next);
+            if (local.isLocal() || next.isWitness()) {
+                local.store(revision);
+                return Optional.of(revision);
+            }
+        }
+        if (!controller.orElseThrow().change(seen.revision(), revision.changesTo(seen))) {
+            return Optional.empty();
+        }
+        local.accept(new LocalSite.Proposal(revision, Set.of()));
+        return Optional.of(revision);
+    }
+
+    private void checkChange(SiteConfiguration old, SiteConfiguration next) {
+        if (old.revision() != next.revision()) {
+            throw new WaystationException(
+                    Category.RETRY, "The site configuration has changed meanwhile; try again");
+        }
+        if (next.isWitness() && !old.isWitness()) {
+            Check.input(!hasBroker, "The witness must not have the role broker. Use another node");
+            Check.input(
+                    !old.isPaired(),
+                    "This node belongs to site %s. The witness must run in a third location",
+                    old.site());
+            return;
+        }
+        Check.input(
+                old.site().isEmpty() || next.site().isEmpty() || old.site().equals(next.site()),
+                "This is site %s, and a site's name cannot change",
+                old.site());
+    }
+
+    private static <T> T translated(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (ManagementException e) {
+            throw new WaystationException(
+                    e.reason() == ManagementException.Reason.FAILED
+                            ? Category.RETRY
+                            : Category.ERROR,
+                    String.valueOf(e.getMessage()),
+                    e);
+        }
+    }
+
+    @Override
+    public Status status() {
+        LocalSite.State state = local.state();
+        return new Status(
+                listeners.appliedRevision(state.durableRevision()),
+                local.isChangeable(),
+                Stream.concat(state.problems().stream(), listeners.problems().stream()).toList());
+    }
+
+    @Override
+    public Subscription subscribe(String name, Consumer<SiteConfiguration> listener) {
+        return listeners.subscribe(name, listener);
+    }
+
+    @Override
+    public List<ReplicaAlarm> alarms() {
+        List<String> problems = status().problems();
+        return problems.isEmpty()
+                ? List.of()
+                : List.of(new ReplicaAlarm("DR_CONFIGURATION", "", 0, String.join(". ", problems)));
+    }
+
+    @Deactivate
+    public void close() {
+        poller.close();
+        subscription.ifPresent(MetadataSource.Subscription::close);
+    }
+}

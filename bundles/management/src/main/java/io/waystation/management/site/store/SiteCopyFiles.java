@@ -1,0 +1,139 @@
+package io.waystation.management.site.store;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.state.ValueFile;
+import io.waystation.spi.Check;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.settings.SettingText;
+import io.waystation.spi.site.SiteConfiguration;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Stores a node's {@link SiteCopy} twice: in its data directory, and in {@code etc}, where it
+ * survives the loss of the data disk. Both files are checksummed and readable only by their owner.
+ * Not thread-safe.
+ */
+public final class SiteCopyFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(SiteCopyFiles.class);
+    private static final String SEEN = "seen.";
+
+    private final Path inData;
+    private final Path inEtc;
+    private final List<String> damage = new ArrayList<>();
+    private long sequence;
+
+    /** What the files are known to hold, or null if they must be written. */
+    private @Nullable SiteCopy stored;
+
+    SiteCopyFiles(Path data) {
+        inData = data.resolve("site-configuration");
+        inEtc = data.resolveSibling("etc").resolve("site-configuration");
+    }
+
+    /**
+     * Gives a stopped node the configuration from a backup. It counts as the latest change, so the
+     * node stores it in the controller unless the controller of another cluster has one.
+     *
+     * @param data the node's data directory
+     * @throws ManagementException FAILED if it cannot be written
+     */
+    public static void restore(Path data, SiteConfiguration configuration, long nowMs) {
+        SiteCopyFiles files = new SiteCopyFiles(data);
+        String cluster = files.read().map(SiteCopy::shared).map(SiteRevision::clusterId).orElse("");
+        SiteConfiguration numbered =
+                configuration.withRevision(Math.max(1, configuration.revision()));
+        files.write(SiteCopy.EMPTY.with(new SiteRevision(numbered, nowMs, cluster, Set.of())));
+    }
+
+    /** Returns the later of the readable copies. */
+    Optional<SiteCopy> read() {
+        SiteCopy latest = null;
+        for (Path file : List.of(inData, inEtc)) {
+            try {
+                if (!Files.notExists(file)) {
+                    Map<String, String> values = ValueFile.read(file);
+                    long number = Long.parseLong(values.getOrDefault("sequence", ""));
+                    SiteCopy copy = decode(values);
+                    if (latest == null || number > sequence) {
+                        latest = copy;
+                        sequence = number;
+                    }
+                }
+            } catch (IOException | IllegalArgumentException | WaystationException e) {
+                LOG.error("Cannot read {}: {}", file, e.getMessage());
+                damage.add(file.toString());
+            }
+        }
+        return Optional.ofNullable(latest);
+    }
+
+    /** Returns the files that {@link #read} could not read. */
+    List<String> damage() {
+        return damage;
+    }
+
+    /**
+     * Stores the copy, unless this instance has already done so. Only a failure in the data
+     * directory is thrown, because {@code etc} may be read-only.
+     *
+     * @throws ManagementException FAILED if it cannot be written
+     */
+    void write(SiteCopy copy) {
+        if (copy.equals(stored)) {
+            return;
+        }
+        Map<String, String> values = encode(copy);
+        values.put("sequence", Long.toString(++sequence));
+        ValueFile.write(inData, values);
+        stored = copy;
+        try {
+            if (copy.shared() != null || Files.exists(inEtc)) {
+                ValueFile.write(inEtc, values);
+            }
+        } catch (ManagementException e) {
+            LOG.warn("The site configuration has no second copy: {}", e.getMessage());
+        }
+    }
+
+    private static Map<String, String> encode(SiteCopy copy) {
+        Map<String, String> values = new TreeMap<>();
+        SiteRevision shared = copy.shared();
+        values.put("site", shared == null ? "" : shared.encode());
+        values.put("pending", String.join(",", copy.pending()));
+        Map<String, String> seen = copy.seen();
+        values.put("hasSeen", Boolean.toString(seen != null));
+        if (seen != null) {
+            seen.forEach((key, value) -> values.put(SEEN + key, value));
+        }
+        return values;
+    }
+
+    private static SiteCopy decode(Map<String, String> values) {
+        Check.input(values.containsKey("site"), "it is incomplete");
+        Map<String, String> seen = new TreeMap<>();
+        values.forEach(
+                (key, value) -> {
+                    if (key.startsWith(SEEN)) {
+                        seen.put(key.substring(SEEN.length()), value);
+                    }
+                });
+        String site = values.getOrDefault("site", "");
+        return new SiteCopy(
+                site.isEmpty() ? null : SiteRevision.decode(site),
+                Boolean.parseBoolean(values.get("hasSeen")) ? seen : null,
+                Set.of(SettingText.split(values.getOrDefault("pending", ""))));
+    }
+}

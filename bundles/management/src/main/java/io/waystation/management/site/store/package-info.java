@@ -1,0 +1,16 @@
+/**
+ * Stores the site's disaster-recovery configuration, and passes it to the broker and the link.
+ *
+ * <p>The controller holds a {@link SiteRevision} in its key-value store. Each node keeps a {@link
+ * SiteCopy} on disk, which also remembers what its {@link SiteFiles settings file} said last.
+ * {@link NodeSites} reconciles the three. The rules are explained in {@code
+ * docs/decisions/0038-site-configuration.md}.
+ */
+@Export
+@Version("0.1.0")
+@NullMarked
+package io.waystation.management.site.store;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
