@@ -9,6 +9,7 @@ import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.feature.GroupFeatures;
 import io.waystation.broker.group.health.DiskGuard;
+import io.waystation.broker.group.health.WatchedLog;
 import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.group.lifecycle.MasterQueries;
@@ -121,7 +122,12 @@ public final class GroupEngine {
                 new SiteGatedCallbacks(
                         new LifecycleCallbacks(),
                         new SiteGatedCallbacks.Parts(
-                                state, this::isDiskFull, listeners.role(), this::fail),
+                                state,
+                                store.log(),
+                                new EngineWritePath(),
+                                this::isDiskFull,
+                                listeners.role(),
+                                this::fail),
                         new SiteState(store),
                         environment,
                         executor);
@@ -130,7 +136,7 @@ public final class GroupEngine {
         lifecycle =
                 new ReplicaLifecycle(
                         setup,
-                        store.log(),
+                        new WatchedLog(setup.group(), store.log(), site.state()::heldIndex),
                         environment,
                         executor,
                         epochs,
@@ -319,7 +325,10 @@ public final class GroupEngine {
 
     private void applyCommitted(long index) {
         try {
-            while (!lifecycle.isStopped() && !epochs.hasEnded() && applier.appliedIndex() < index) {
+            while (!lifecycle.isStopped()
+                    && !epochs.hasEnded()
+                    && applier.appliedIndex() < index
+                    && site.held().admit(applier.appliedIndex() + 1, index)) {
                 BatchRecord record = applier.applyNext();
                 if (record != null) {
                     applied(record);
@@ -358,6 +367,23 @@ public final class GroupEngine {
     private boolean isDiskFull() {
         disk.poll();
         return disk.isFull();
+    }
+
+    private final class EngineWritePath implements SiteGatedCallbacks.WritePath {
+        @Override
+        public BatchPipeline pipeline() {
+            return pipeline;
+        }
+
+        @Override
+        public ReplicaLifecycle lifecycle() {
+            return lifecycle;
+        }
+
+        @Override
+        public boolean isHandingOver() {
+            return replica.isHandingOver();
+        }
     }
 
     /**

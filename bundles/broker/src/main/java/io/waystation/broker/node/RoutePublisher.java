@@ -79,6 +79,9 @@ public final class RoutePublisher {
         String primary = engine.site().fence().primaryAddress();
         if (engine.site().isMaster() && !primary.isEmpty()) {
             publishMaster(status.term(), primary);
+        } else if (engine.site().isReadOnly() && options.replicas().isStandalone()) {
+            // A member of a replicated group already has a route, as a slave.
+            publishMaster(status.term(), address);
         } else if (status.role() == GroupStatus.Role.SLAVE && !options.replicas().isStandalone()) {
             slave(status.term());
         }

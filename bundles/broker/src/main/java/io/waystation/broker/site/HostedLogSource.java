@@ -51,7 +51,7 @@ final class HostedLogSource implements LogSource, TrimHold {
 
     @Override
     public Lineage lineage() {
-        return access.get().state().lineage();
+        return access.get().state().committedLineage();
     }
 
     @Override

@@ -63,15 +63,25 @@ public record OpenReplica(
             role = site.fence().role();
         } while (!epoch.equals(state().epoch()));
         String obstacle = site.unwritableReason();
+        LogPoint exposed = state().point();
         return new SiteStatus(
-                role, epoch, state().point(), site.isMaster(), obstacle, address, featureLevel);
+                role,
+                epoch,
+                state().committed(),
+                site.isMaster(),
+                obstacle,
+                address,
+                featureLevel,
+                exposed,
+                state().synchronousFrom(),
+                site.held().heldMs());
     }
 
     LogSource.Read read(LogPoint after, int bytesMax) {
         // Read the end position before checking whether the log is stale. A stale marker record
         // that is appended concurrently then lies beyond that position, and is never sent to the
         // mirror.
-        LogPoint end = state().point();
+        LogPoint end = state().committed();
         Check.input(
                 state().epoch().isLinked() && !state().entry().isStale(),
                 "This site has no current log of the group");
@@ -138,7 +148,7 @@ public record OpenReplica(
      */
     Optional<LogPoint> pointAtOrBefore(long position) {
         long low = store.log().bounds().firstIndex();
-        long high = store.appliedIndex();
+        long high = Math.max(store.appliedIndex(), state().heldIndex());
         LogPoint found = null;
         while (low <= high) {
             long middle = (low + high) >>> 1;

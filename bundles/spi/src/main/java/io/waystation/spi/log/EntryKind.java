@@ -89,6 +89,12 @@ public final class EntryKind {
     public static final int SITE = 32;
 
     /**
+     * Starts or ends synchronous mirroring to the other site, or records how much of the log that
+     * site has confirmed. Requires feature level 3.
+     */
+    public static final int SITE_SYNC = 33;
+
+    /**
      * A checkpoint of the retention state: the master's clock, whether retention is paused, and the
      * retention counters. Requires feature level 2.
      */

@@ -277,12 +277,13 @@ public final class BatchPipeline {
     }
 
     /**
-     * Returns whether the replica accepted the most recently proposed batch. If it did, the next
-     * entry is likely to reach the log too, which matters to callers that do not wait for the
-     * commit.
+     * Returns whether a caller that can tolerate the loss of its entry may respond before the
+     * commit. The replica must have accepted the most recent batch, so that the entry is likely to
+     * reach the log too, and the link to a mirror site must not be synchronous.
      */
-    public boolean isLastProposalAccepted() {
-        return isLastProposalAccepted;
+    public boolean mayRespondEarly() {
+        return isLastProposalAccepted
+                && !(replica instanceof MasterReplica master && master.isSynchronous());
     }
 
     /**
@@ -345,6 +346,22 @@ public final class BatchPipeline {
     }
 
     /**
+     * Proposes a record that contains only what the writer adds. Call {@link #seal} first.
+     *
+     * @return why the record was not proposed, or null if it was
+     */
+    public @Nullable String proposeAlone(int bytes, Consumer<BatchBuilder> writer) {
+        // The completion of a refused batch may have opened the next one.
+        if (isOpen) {
+            return "the group is busy";
+        }
+        ensureOpen(bytes);
+        writer.accept(builder);
+        seal();
+        return isLastProposalAccepted ? null : "the group cannot commit writes now";
+    }
+
+    /**
      * Completes the batch of a record that has just been applied.
      *
      * @param responseRunner runs the task that completes the batch's waiting commands
@@ -380,6 +397,20 @@ public final class BatchPipeline {
             if (markResponded(batch)) {
                 responseRunner.accept(batch::acknowledge);
             }
+        }
+        sealUnlessItMayGrow();
+    }
+
+    /**
+     * Reports that the records up to a position wait only for the mirror site. They no longer delay
+     * small batches, so a send does not wait for the round trips of earlier ones.
+     */
+    public void awaitMirror(long position) {
+        for (Uncommitted batch : uncommitted) {
+            if (batch.position + batch.length > position) {
+                break;
+            }
+            markResponded(batch);
         }
         sealUnlessItMayGrow();
     }

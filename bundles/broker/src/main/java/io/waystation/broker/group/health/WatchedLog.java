@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * A {@link MessageLog} decorator that counts the appends and fsyncs in flight. The threading rules
@@ -18,11 +19,19 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class WatchedLog implements MessageLog {
     private final MessageLog log;
+    private final LongSupplier heldIndex;
     private final Operations appends;
     private final Operations fsyncs;
 
-    public WatchedLog(GroupName group, MessageLog log) {
+    /**
+     * Wraps a log.
+     *
+     * @param heldIndex the last committed frame that was held for the mirror site. It counts as
+     *     applied, so that the strategy never truncates it
+     */
+    public WatchedLog(GroupName group, MessageLog log, LongSupplier heldIndex) {
         this.log = log;
+        this.heldIndex = heldIndex;
         this.appends = new Operations("a write to the log of group " + group);
         this.fsyncs = new Operations("an fsync of the log of group " + group);
     }
@@ -69,7 +78,7 @@ public final class WatchedLog implements MessageLog {
 
     @Override
     public long appliedIndex() {
-        return log.appliedIndex();
+        return Math.max(log.appliedIndex(), heldIndex.getAsLong());
     }
 
     @Override

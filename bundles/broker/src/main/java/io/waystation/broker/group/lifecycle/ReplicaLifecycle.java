@@ -13,7 +13,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -56,14 +55,14 @@ public final class ReplicaLifecycle {
 
     public ReplicaLifecycle(
             GroupSetup setup,
-            MessageLog log,
+            WatchedLog log,
             NodeEnvironment environment,
             SerialExecutor executor,
             StrategyEpochs epochs,
             StrategyListener listener,
             ReplicaCallbacks callbacks) {
         this.setup = setup;
-        this.log = new WatchedLog(setup.group(), log);
+        this.log = log;
         this.environment = environment;
         this.executor = executor;
         this.epochs = epochs;

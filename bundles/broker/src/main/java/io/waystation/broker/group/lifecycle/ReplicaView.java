@@ -50,6 +50,11 @@ public final class ReplicaView {
         return attached != null && attached.decisions().isHandingOver();
     }
 
+    /** Returns whether this replica's data is about to be replaced by the other site's. */
+    public boolean isObsolete() {
+        return site.state().isObsolete();
+    }
+
     public GroupStatus status() {
         return new GroupStatus(
                 lifecycle.role(),

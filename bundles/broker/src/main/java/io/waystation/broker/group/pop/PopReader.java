@@ -452,7 +452,7 @@ public final class PopReader {
                         parameters.isOrdered());
         List<PopCodec.Part> parts = attempt.parts();
         int length = PopCodec.deliveriesLengthMax(attributes, parts);
-        boolean awaitsCommit = parameters.isOrdered() || !pipeline.isLastProposalAccepted();
+        boolean awaitsCommit = parameters.isOrdered() || !pipeline.mayRespondEarly();
         BatchBuilder batch = awaitsCommit ? pipeline.open(length) : pipeline.openLingering(length);
         if (!attempt.ranges().stream().allMatch(this::isOffsetUnchanged)) {
             // The start offset has changed since the read, because an earlier batch failed or the

@@ -4,6 +4,8 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.replication.Replica;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The components of a group that write new records at this site, as opposed to records mirrored
  * from the other disaster-recovery site. Called on the group's executor.
@@ -17,6 +19,25 @@ public interface LocalWriters {
 
     /** Stops writing, and refuses the commands in flight with the given reason. */
     void stop(String reason);
+
+    /**
+     * Proposes the open batch, and then the entry as a record of its own.
+     *
+     * @return why the record was refused, or null if it was proposed
+     */
+    @Nullable String write(SyncEntry entry);
+
+    /** Reports the commands in flight as in doubt. Their records stay in the log. */
+    void failInFlight(String reason);
+
+    /** Reports that the records up to a position now wait only for the mirror site. */
+    void awaitMirror(long position);
+
+    /** Applies the committed frames up to an index, as far as they are released. */
+    void apply(long index);
+
+    /** Returns whether this master is handing over to another replica of its site. */
+    boolean isHandingOver();
 
     /**
      * Reports a change of this site's disaster-recovery role, of the primary site's address or of

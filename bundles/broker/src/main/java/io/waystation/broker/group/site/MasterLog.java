@@ -40,6 +40,7 @@ final class MasterLog implements MasterReplica {
     private final Term term;
     private final SiteState state;
     private final SiteFence fence;
+    private final SyncWriter sync;
     private final NodeEnvironment environment;
     private final SerialExecutor executor;
     private final Consumer<WaystationException> failure;
@@ -49,6 +50,10 @@ final class MasterLog implements MasterReplica {
     private final WriteProgress progress;
     private long proposedEnd;
     private long epochId;
+
+    /** The end of the last record with which the local writers made the log synchronous. */
+    private long requiredEnd;
+
     private boolean isScheduled;
 
     private record Submission(long end, CompletableFuture<LogPoint> result) {}
@@ -64,10 +69,11 @@ final class MasterLog implements MasterReplica {
         this.term = term;
         this.state = gate.state();
         this.fence = gate.fence();
+        this.sync = gate.sync();
         this.environment = environment;
         this.executor = executor;
         this.failure = failure;
-        this.proposedEnd = state.point().position();
+        this.proposedEnd = state.committed().position();
         this.progress = new WriteProgress(environment.clock().monotonicNs());
     }
 
@@ -80,8 +86,23 @@ final class MasterLog implements MasterReplica {
         return queued.isEmpty() ? proposedEnd : queued.getLast().endPosition();
     }
 
+    /** Returns whether the whole log is applied. */
     boolean isIdle() {
         return end() <= state.point().position();
+    }
+
+    /** Returns whether the whole log is committed. Records may still wait for the mirror site. */
+    boolean isCommitted() {
+        return end() <= state.committed().position();
+    }
+
+    boolean hasSubmissions() {
+        return !submissions.isEmpty();
+    }
+
+    @Override
+    public boolean isSynchronous() {
+        return state.isSynchronous() || state.point().position() < requiredEnd;
     }
 
     void checkProgress() {
@@ -92,7 +113,10 @@ final class MasterLog implements MasterReplica {
             refusal = String.valueOf(e.getMessage());
         }
         progress.report(
-                environment.clock().monotonicNs(), state.point().position(), isIdle(), refusal);
+                environment.clock().monotonicNs(),
+                state.committed().position(),
+                isCommitted(),
+                refusal);
     }
 
     /**
@@ -140,14 +164,27 @@ final class MasterLog implements MasterReplica {
         if (refusal != null) {
             throw new WaystationException(Category.RETRY, refusal);
         }
+        SyncEntry entry = SyncEntry.in(record);
+        if (entry == null) {
+            checkMirror(record);
+        }
+        replica.propose(inTerm, record);
+        proposedEnd = record.endPosition();
+        if (SyncEntry.REQUIRED.equals(entry)) {
+            requiredEnd = proposedEnd;
+        }
+    }
+
+    private void checkMirror(BatchRecord record) {
+        if (sync.isOverdue()) {
+            throw new WaystationException(Category.RETRY, SyncWriter.OVERDUE);
+        }
         LogPoint applied = state.point();
         if (applied.bytes() + record.endPosition() - applied.position() > fence.bytesLimit()) {
             throw new WaystationException(
                     Category.RETRY,
                     "the mirror site is further behind than dr.lag.bytesMax allows");
         }
-        replica.propose(inTerm, record);
-        proposedEnd = record.endPosition();
     }
 
     /**
@@ -155,13 +192,23 @@ final class MasterLog implements MasterReplica {
      * them are applied.
      */
     void submit(List<BatchRecord> records, CompletableFuture<LogPoint> result) {
+        checkSubmissions();
+        queued.addAll(records);
+        submissions.add(new Submission(end(), result));
+        schedule();
+    }
+
+    /** Completes {@code result} when the records that are in flight now are applied. */
+    void whenApplied(CompletableFuture<LogPoint> result) {
+        checkSubmissions();
+        submissions.add(new Submission(end(), result));
+    }
+
+    private void checkSubmissions() {
         if (submissions.size() == SUBMISSIONS_MAX) {
             throw new WaystationException(
                     Category.RETRY, "Too many mirrored records are uncommitted");
         }
-        queued.addAll(records);
-        submissions.add(new Submission(end(), result));
-        schedule();
     }
 
     /** Completes the results of {@link #submit} whose records have all been applied. */

@@ -18,4 +18,7 @@ public interface MasterReplica extends Replica {
      * (history of epochs). Returns 0 if lineage tracking is not enabled at all sites yet.
      */
     long epochId();
+
+    /** Returns whether a record that is proposed now may have to wait for the mirror site. */
+    boolean isSynchronous();
 }

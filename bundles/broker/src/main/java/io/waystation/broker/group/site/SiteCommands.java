@@ -68,6 +68,40 @@ final class SiteCommands implements SiteAuthority {
     }
 
     @Override
+    public void confirm(int epoch, LogPoint mirrored) {
+        if (mirrored.position() > state.point().position()) {
+            post(() -> gate.sync().confirm(epoch, mirrored));
+        }
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> requireMirror(int epoch) {
+        return call(
+                result -> {
+                    requirePrimaryOf(epoch);
+                    gate.sync().require(result);
+                });
+    }
+
+    @Override
+    public CompletableFuture<LogPoint> waiveMirror(int epoch) {
+        return call(
+                result -> {
+                    requirePrimaryOf(epoch);
+                    gate.sync().waive(result);
+                });
+    }
+
+    private void requirePrimaryOf(int epoch) {
+        requireRole(SiteRole.PRIMARY);
+        Check.input(state.epoch().number() == epoch, "Epoch %s is not the current epoch", epoch);
+        // A record that follows a site entry in flight could take effect in another epoch.
+        retryUnless(
+                gate.isWriting() || gate.masterLog().isCommitted(),
+                "Records are still being committed");
+    }
+
+    @Override
     public void resume() {
         post(gate::resume);
     }
@@ -86,8 +120,11 @@ final class SiteCommands implements SiteAuthority {
                                     ? SiteRole.UNLINKED
                                     : SiteRole.PRIMARY);
                     Check.input(
-                            end.equals(state.point()),
+                            end.equals(state.committed()),
                             "The log has grown since writes were paused");
+                    retryUnless(
+                            gate.held().isEmpty(),
+                            "The mirror site has not confirmed the whole log");
                     write(nextEpoch(primary, end.position()), result);
                 });
     }
@@ -115,7 +152,7 @@ final class SiteCommands implements SiteAuthority {
                 promotion.epoch());
         Check.input(
                 promotion.nextEpoch() > last.number(), "The new epoch must have a higher number");
-        long end = state.point().position();
+        long end = state.committed().position();
         // Find the highest log position known to be in use. This can be the start of the last site
         // epoch: a log that is marked as stale stores the other site's epoch, which starts beyond
         // the end of this log.
@@ -166,7 +203,7 @@ final class SiteCommands implements SiteAuthority {
                             log.end() == after.position(),
                             "The mirror's log ends at another position");
                     retryUnless(!writers.isDiskFull(), "The mirror's disk is almost full");
-                    if (log.isIdle()
+                    if (log.isCommitted()
                             && (fence.role() == SiteRole.FENCED || !state.epoch().isLinked())) {
                         requireForeignEpoch(records.getFirst());
                     }
@@ -200,12 +237,11 @@ final class SiteCommands implements SiteAuthority {
 
     private void write(SiteEntry entry, CompletableFuture<LogPoint> result) {
         MasterLog log = gate.exclusiveLog();
-        retryUnless(log.isIdle(), "Records are still being committed");
-        long timeMs =
-                writers.lastTimeMs() > 0 ? writers.lastTimeMs() : environment.clock().wallMs();
+        retryUnless(log.isCommitted(), "Records are still being committed");
+        long lastTimeMs = Math.max(writers.lastTimeMs(), state.heldTimeMs());
+        long timeMs = lastTimeMs > 0 ? lastTimeMs : environment.clock().wallMs();
         log.startEpoch();
-        log.submit(
-                List.of(entry.toRecord(state.point().position(), timeMs, log.epochId())), result);
+        log.submit(List.of(entry.toRecord(log.end(), timeMs, log.epochId())), result);
     }
 
     private void requireRole(SiteRole... allowed) {

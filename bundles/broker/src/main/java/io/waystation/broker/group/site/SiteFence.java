@@ -9,6 +9,7 @@ import io.waystation.spi.site.SiteRole;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -132,6 +133,9 @@ public final class SiteFence {
 
     /** Returns why clients may not read the group's messages on this node, or null if they may. */
     public @Nullable String readRefusal() {
+        if (state.isObsolete()) {
+            return Objects.requireNonNullElse(roleRefusal(), "this site's log is out of date");
+        }
         ReadLease lease = readLease;
         return !isMaster.getAsBoolean() && isValid(lease.epoch, lease.untilNs)
                 ? roleRefusal()

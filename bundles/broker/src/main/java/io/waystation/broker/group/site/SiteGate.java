@@ -7,6 +7,7 @@ import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.SiteAuthority;
@@ -28,6 +29,8 @@ import java.util.function.Supplier;
 public final class SiteGate {
     private static final String PAUSED =
             "writes are paused while the group's primary site is assigned";
+    private static final String UNCONFIRMED =
+            "the master is waiting for the mirror site to confirm the end of its log";
 
     private final SiteState state;
     private final SiteFence fence;
@@ -35,12 +38,15 @@ public final class SiteGate {
     private final NodeClock clock;
     private final SerialExecutor executor;
     private final LocalWriters writers;
+    private final HeldRecords held;
+    private final SyncWriter sync;
     private final SiteAuthority authority;
     private volatile @Nullable MasterLog log;
     private volatile @Nullable Pause pause;
     private volatile boolean isWriting;
     private SiteRole reportedRole = SiteRole.UNLINKED;
     private String reportedAddress = "";
+    private boolean wasReadOnly;
 
     private record Pause(int epoch, long untilNs, CompletableFuture<LogPoint> drained) {}
 
@@ -49,6 +55,7 @@ public final class SiteGate {
      */
     public SiteGate(
             SiteState state,
+            MessageLog frames,
             NodeEnvironment environment,
             SerialExecutor executor,
             LocalWriters writers) {
@@ -58,6 +65,8 @@ public final class SiteGate {
         this.fence = new SiteFence(state, clock, this::isMaster);
         this.executor = executor;
         this.writers = writers;
+        this.held = new HeldRecords(frames, state, fence, clock);
+        this.sync = new SyncWriter(this, environment, executor, writers);
         this.authority = new SiteCommands(this, environment, executor, writers);
     }
 
@@ -101,6 +110,48 @@ public final class SiteGate {
         return applied;
     }
 
+    /** Returns the committed records that wait for the mirror site. */
+    public HeldRecords held() {
+        return held;
+    }
+
+    SyncWriter sync() {
+        return sync;
+    }
+
+    boolean isWriting() {
+        return isWriting;
+    }
+
+    /** Returns whether this node is master, and its new records may wait for the mirror site. */
+    public boolean isSynchronous() {
+        MasterLog current = log;
+        return current != null && current.isSynchronous();
+    }
+
+    /** Returns whether this node is master, and only the mirror site delays its writes. */
+    public boolean isAwaitingMirror() {
+        MasterLog current = log;
+        return current != null && !held.isEmpty() && current.isCommitted();
+    }
+
+    /** Returns whether writes are refused because the mirror site does not confirm records. */
+    public boolean isMirrorOverdue() {
+        return sync.isOverdue();
+    }
+
+    /**
+     * Returns whether this master serves reads, but cannot start writing before the mirror site has
+     * confirmed its log. Thread-safe.
+     */
+    public boolean isReadOnly() {
+        return !isWriting
+                && log != null
+                && pause == null
+                && state.isSynchronous()
+                && fence.writeRefusal() == null;
+    }
+
     /** Returns whether this node is the master within its site. Thread-safe. */
     public boolean isMaster() {
         return log != null;
@@ -116,16 +167,19 @@ public final class SiteGate {
 
     /** Returns why a standby master refuses commands. Thread-safe. */
     public String refusal() {
-        return Objects.requireNonNullElse(fence.writeRefusal(), PAUSED);
+        return Objects.requireNonNullElse(
+                fence.writeRefusal(), isReadOnly() ? UNCONFIRMED : PAUSED);
     }
 
     /**
      * Returns why this node would not accept writes as master, or an empty string if it would. The
      * reason is either that this site may not write, or that the primary's writes have stalled.
-     * Thread-safe.
+     * Waiting for the mirror site is not a fault of this site. Thread-safe.
      */
     public String unwritableReason() {
-        return isStandby() ? refusal() : Objects.requireNonNullElse(fence.writeRefusal(), fault());
+        return isStandby() && !isReadOnly()
+                ? refusal()
+                : Objects.requireNonNullElse(fence.writeRefusal(), fault());
     }
 
     private String fault() {
@@ -140,12 +194,13 @@ public final class SiteGate {
         MasterLog current = log;
         if (current != null) {
             current.checkProgress();
+            sync.waiveIfUnpaired();
         }
     }
 
     /**
      * Called when this node becomes master. Starts the local writers if this site may write. The
-     * entire log must already be applied.
+     * entire log must already be committed.
      */
     public void begin(Replica replica, Term term) {
         log = new MasterLog(replica, term, this, environment, executor, writers::fail);
@@ -182,6 +237,9 @@ public final class SiteGate {
      */
     public void update() {
         enforce();
+        if (held.isFirstReleased()) {
+            writers.apply(state.heldIndex());
+        }
         MasterLog current = log;
         if (current != null) {
             updatePause(current);
@@ -193,8 +251,15 @@ public final class SiteGate {
                 startWriters(current);
             }
             current.applied();
+            if (isWriting && !held.isEmpty()) {
+                writers.awaitMirror(state.committed().position());
+            }
+            sync.update();
         }
-        if (fence.role() != reportedRole || !fence.primaryAddress().equals(reportedAddress)) {
+        if (fence.role() != reportedRole
+                || !fence.primaryAddress().equals(reportedAddress)
+                || isReadOnly() != wasReadOnly) {
+            wasReadOnly = isReadOnly();
             reportedRole = fence.role();
             reportedAddress = fence.primaryAddress();
             writers.siteChanged();
@@ -226,10 +291,7 @@ public final class SiteGate {
      * stopped.
      */
     MasterLog exclusiveLog() {
-        MasterLog current = log;
-        if (current == null) {
-            throw new WaystationException(Category.RETRY, "This node is not master");
-        }
+        MasterLog current = masterLog();
         if (isWriting) {
             String fault = fault();
             throw new WaystationException(
@@ -237,6 +299,14 @@ public final class SiteGate {
                     fault.isEmpty()
                             ? "The group is accepting writes"
                             : "The group is unavailable: " + fault);
+        }
+        return current;
+    }
+
+    MasterLog masterLog() {
+        MasterLog current = log;
+        if (current == null) {
+            throw new WaystationException(Category.RETRY, "This node is not master");
         }
         return current;
     }
@@ -250,11 +320,11 @@ public final class SiteGate {
             resume();
             return;
         }
-        if (isWriting && writers.drain()) {
+        if (isWriting && (writers.drain() || sync.isOverdue())) {
             stopWriters();
         }
-        if (!isWriting && current.isIdle()) {
-            active.drained.complete(state.point());
+        if (!isWriting && current.isCommitted()) {
+            active.drained.complete(state.committed());
         }
     }
 
@@ -266,6 +336,7 @@ public final class SiteGate {
         } else {
             isWriting = true;
             current.startEpoch();
+            sync.started();
             writers.start(current, current.term());
         }
     }

@@ -17,9 +17,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Tracks the site epoch and the end of the applied log. Both are derived only from committed
- * records. Nothing is stored for a log that has never been linked to another site. Changed on the
- * group's executor; readable on any thread.
+ * Tracks the site epoch, the mirroring mode, and the ends of the applied and the committed log. All
+ * are derived only from committed records. Nothing is stored for a log that has never been linked
+ * to another site. Changed on the group's executor; readable on any thread.
  */
 public final class SiteState {
     /** State key of the body of the last {@code SITE} entry. */
@@ -30,11 +30,33 @@ public final class SiteState {
      */
     private static final byte[] POINT_KEY = {'S', 'p'};
 
+    /** State key of {@link #synchronousFrom}, an int64; absent while the log is asynchronous. */
+    private static final byte[] SYNC_KEY = {'S', 'y'};
+
     private final AtomicReference<@Nullable CompletableFuture<LogPoint>> nextRecord =
             new AtomicReference<>();
     private final LineageState lineage;
     private volatile SiteEntry entry = SiteEntry.NONE;
     private volatile LogPoint point;
+    private volatile long synchronousFrom = -1;
+    private volatile Tail held = new Tail(0, LogPoint.START, Lineage.EMPTY, 0);
+    private volatile long staleAt;
+
+    /**
+     * The end of a committed frame that is not applied yet.
+     *
+     * @param timeMs the store time of the last record up to that frame; 0 if it is applied
+     */
+    record Tail(long index, LogPoint point, Lineage lineage, long timeMs) {
+        Tail after(BatchRecord record) {
+            return new Tail(
+                    index + 1, point.after(record), lineage.after(record), record.storeTimeMs());
+        }
+
+        Tail afterEmptyFrame() {
+            return new Tail(index + 1, point, lineage, timeMs);
+        }
+    }
 
     /** Loads the site epoch, the log lineage and the end of the applied log from a store. */
     public SiteState(GroupStore store) {
@@ -47,6 +69,8 @@ public final class SiteState {
             entry = SiteEntry.decode(ByteBuffer.wrap(storedEntry));
             ByteBuffer in = ByteBuffer.wrap(Objects.requireNonNull(store.state().get(POINT_KEY)));
             point = new LogPoint(position, in.getInt(), in.getLong(), in.getLong());
+            byte[] from = store.state().get(SYNC_KEY);
+            synchronousFrom = from == null ? -1 : ByteBuffer.wrap(from).getLong();
         }
     }
 
@@ -70,14 +94,69 @@ public final class SiteState {
         return point;
     }
 
+    /** Returns the end of the committed log, including the {@link HeldRecords}. */
+    public LogPoint committed() {
+        LogPoint applied = point;
+        LogPoint end = held.point;
+        return end.position() > applied.position() ? end : applied;
+    }
+
+    /** Returns the lineage of the committed log, including the {@link HeldRecords}. */
+    public Lineage committedLineage() {
+        Lineage applied = lineage();
+        Lineage end = held.lineage;
+        return end.endPosition() > applied.endPosition() ? end : applied;
+    }
+
+    /** Returns the index of the last committed frame that was held, or 0. */
+    public long heldIndex() {
+        return held.index;
+    }
+
+    /** Returns the store time of the last committed record that was held, or 0. */
+    long heldTimeMs() {
+        return held.timeMs;
+    }
+
+    /** Returns the value of {@link io.waystation.spi.site.SiteStatus#synchronousFrom}. */
+    public long synchronousFrom() {
+        return synchronousFrom;
+    }
+
+    boolean isSynchronous() {
+        return synchronousFrom >= 0;
+    }
+
     /**
-     * Returns a future that completes once the end of the applied log differs from the given
+     * Returns whether the log is stale, or is being applied up to the record that marks it as
+     * stale. It may then expose messages that the other site never received.
+     */
+    public boolean isObsolete() {
+        return point.position() < staleAt || entry.isStale();
+    }
+
+    /** Reports that the committed record with this end position marks the log as stale. */
+    void expectStale(long position) {
+        staleAt = position;
+    }
+
+    /** Reports that the log is committed up to a frame that cannot be applied yet. */
+    void hold(Tail end) {
+        boolean hasMoved = end.point.position() > committed().position();
+        held = end;
+        if (hasMoved) {
+            moved(end.point);
+        }
+    }
+
+    /**
+     * Returns a future that completes once the end of the committed log differs from the given
      * position. Use it only for a log that is linked to another site.
      */
     public Future<LogPoint> whenMovedFrom(long position) {
         CompletableFuture<LogPoint> created = new CompletableFuture<>();
         CompletableFuture<LogPoint> existing = nextRecord.compareAndExchange(null, created);
-        LogPoint now = point;
+        LogPoint now = committed();
         return now.position() == position
                 ? Objects.requireNonNullElse(existing, created)
                 : CompletableFuture.completedFuture(now);
@@ -97,6 +176,7 @@ public final class SiteState {
             point = new LogPoint(record.endPosition(), 0, 0, 0);
             return;
         }
+        applyMode(record, found != null, changes);
         LogPoint next = point.after(record);
         point = next;
         changes.put(
@@ -106,9 +186,28 @@ public final class SiteState {
                         .putLong(next.messages())
                         .putLong(next.bytes())
                         .array());
+        if (next.position() > held.point.position()) {
+            moved(next);
+        }
+    }
+
+    private void applyMode(BatchRecord record, boolean startsEpoch, StateChanges changes) {
+        SyncEntry sync = SyncEntry.in(record);
+        if (SyncEntry.WAIVED.equals(sync)) {
+            synchronousFrom = -1;
+            changes.delete(SYNC_KEY);
+        } else if (SyncEntry.REQUIRED.equals(sync) || (startsEpoch && isSynchronous())) {
+            synchronousFrom = record.endPosition();
+            changes.put(
+                    SYNC_KEY,
+                    ByteBuffer.allocate(Long.BYTES).putLong(record.endPosition()).array());
+        }
+    }
+
+    private void moved(LogPoint end) {
         CompletableFuture<LogPoint> waiting = nextRecord.getAndSet(null);
         if (waiting != null) {
-            waiting.complete(next);
+            waiting.complete(end);
         }
     }
 }

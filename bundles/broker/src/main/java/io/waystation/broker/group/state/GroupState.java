@@ -47,6 +47,7 @@ public final class GroupState {
                     EntryKind.JMS_STATE,
                     EntryKind.JMS_PAYLOAD,
                     EntryKind.SITE,
+                    EntryKind.SITE_SYNC,
                     EntryKind.RETENTION,
                     EntryKind.OFFSET_RESET);
 

@@ -390,6 +390,13 @@ public final class PullProcessor {
 
     private void respondFound(Pull pull, long from, long max) {
         Found found = find(pull, from, max);
+        if (context.replica().isObsolete()) {
+            // This pull has been waiting since before the site lost its role. Marking the log as
+            // stale applies the records that the other site never confirmed.
+            found.body.release();
+            respond(pull, ResponseCode.PULL_RETRY_IMMEDIATELY, from);
+            return;
+        }
         long next = found.read.nextOffset();
         sessions.redelivery().delivered(pull.header().consumerGroup(), pull.queueKey(), from, next);
         if (found.read.count() > 0) {
