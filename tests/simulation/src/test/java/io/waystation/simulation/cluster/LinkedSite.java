@@ -14,6 +14,7 @@ import io.waystation.drlink.DrLink;
 import io.waystation.drlink.LinkHost;
 import io.waystation.drlink.LinkOptions;
 import io.waystation.nameserver.LocalNameServer;
+import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -203,6 +204,7 @@ final class LinkedSite implements AutoCloseable {
         List.of(
                         new SingleReplicationStrategy(),
                         new SyncStrategy(),
+                        new AsyncStrategy(),
                         ReplicatedBrokersTest.raft(transport))
                 .forEach(group::attach);
         return group;

@@ -241,16 +241,26 @@ public final class RawClient implements AutoCloseable {
         return pullRequest(topic, offset, 1_000);
     }
 
+    /** Returns a pull that waits up to a minute for a message. */
+    static RemotingCommand longPollRequest(String topic, long offset) {
+        return pullRequest(topic, offset, 1, 60_000);
+    }
+
     private static RemotingCommand pullRequest(String topic, long offset, int messagesMax) {
+        return pullRequest(topic, offset, messagesMax, 0);
+    }
+
+    private static RemotingCommand pullRequest(
+            String topic, long offset, int messagesMax, long waitMs) {
         return RemotingCommand.request(RequestCode.PULL_MESSAGE)
                 .add("consumerGroup", "C")
                 .add("topic", topic)
                 .add("queueId", 0)
                 .add("queueOffset", offset)
                 .add("maxMsgNums", messagesMax)
-                .add("sysFlag", 0x4)
+                .add("sysFlag", waitMs == 0 ? 0x4 : 0x6)
                 .add("commitOffset", 0)
-                .add("suspendTimeoutMillis", 0)
+                .add("suspendTimeoutMillis", waitMs)
                 .add("subscription", "*")
                 .add("subVersion", 0)
                 .add("expressionType", "TAG");

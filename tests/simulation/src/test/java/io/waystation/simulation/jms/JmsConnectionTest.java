@@ -179,6 +179,24 @@ final class JmsConnectionTest {
     }
 
     @Test
+    void aSynchronousLinkHoldsPreparesAndCommitsAlsoWhenTheyAreRepeated() {
+        SimulatedMirror mirror = new SimulatedMirror(node);
+        JmsFields work = messages(message(QUEUE, "out")).with(XID, BRANCH);
+        Stream.of(XA_START, XA_END).forEach(operation -> client.call(operation, work));
+        for (JmsOperation operation : List.of(XA_PREPARE, XA_COMMIT)) {
+            mirror.silenceFor(6_000);
+            CompletableFuture<JmsFields> response = client.start(operation, work);
+            node.advanceTime(3_000);
+            node.crash();
+            node.advanceTime(2_900);
+            assertFalse(response.isDone(), operation.name());
+            node.await(response::isDone);
+            assertFalse(response.isCompletedExceptionally(), operation.name());
+        }
+        assertEquals(List.of("out"), client.consume(client.open(QUEUE)));
+    }
+
+    @Test
     void anUnpreparedBranchTimesOut() {
         JmsFields work = messages(message(QUEUE, "out")).with(XID, BRANCH).with(TIMEOUT_MS, 5_000L);
         Stream.of(XA_START, XA_END).forEach(operation -> client.call(operation, work));

@@ -18,6 +18,7 @@ import io.waystation.broker.group.pending.PendingListener;
 import io.waystation.broker.group.pending.TransactionCheck;
 import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.group.retention.RetentionListener;
+import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.jms.session.Caller;
 import io.waystation.broker.jms.store.Table;
@@ -34,6 +35,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
+import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.store.GroupStore;
 
@@ -46,6 +48,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -77,6 +80,8 @@ final class JmsNode
     DelayedStrategy.FaultRates faultRates = DelayedStrategy.FaultRates.STABLE;
     UnaryOperator<GroupStore> storeFault = store -> store;
     DiskUsage disk = DiskUsage.UNLIMITED;
+    SiteSetup site = SiteSetup.NONE;
+    Consumer<BatchRecord> onApplied = record -> {};
     SimulatedEnvironment environment;
     GroupStore store;
     GroupEngine engine;
@@ -88,7 +93,12 @@ final class JmsNode
         random = new SplittableRandom(seed);
         stores =
                 new SimulatedStores(
-                        new SeededDiskBehaviour(loop, random.split()), (index, record) -> {});
+                        new SeededDiskBehaviour(loop, random.split()),
+                        (index, record) -> {
+                            if (record != null) {
+                                onApplied.accept(record);
+                            }
+                        });
         boot();
     }
 
@@ -210,6 +220,7 @@ final class JmsNode
                         environment,
                         executor,
                         new GroupListeners(this, this, this, this, this, this, this));
+        engine.site().fence().configure(site);
         service = new JmsService(engine.jms(), environment, executor, "elsewhere"::equals);
         strategy =
                 new DelayedStrategy(

@@ -44,6 +44,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -64,6 +65,15 @@ final class JmsSimulationTest {
                 Seeds.run(
                         Boolean.getBoolean("waystation.full") ? 200 : 25,
                         seed -> new Run(seed).run());
+        assertTrue(runs.stream().anyMatch(run -> run.crashes > 0 && run.commits > 0));
+    }
+
+    @Test
+    void everyMessageArrivesExactlyOnceOverASynchronousLink() {
+        List<Run> runs =
+                Seeds.run(
+                        Boolean.getBoolean("waystation.full") ? 100 : 5,
+                        seed -> new Run(seed).withUnreliableMirror().run());
         assertTrue(runs.stream().anyMatch(run -> run.crashes > 0 && run.commits > 0));
     }
 
@@ -127,6 +137,16 @@ final class JmsSimulationTest {
 
         Run(long seed) {
             node = new JmsNode(seed);
+        }
+
+        Run withUnreliableMirror() {
+            silenceRepeatedly(new SimulatedMirror(node));
+            return this;
+        }
+
+        private void silenceRepeatedly(SimulatedMirror mirror) {
+            mirror.silenceFor(node.random.nextInt(3_000));
+            node.loop.after(TimeUnit.SECONDS.toNanos(8), () -> silenceRepeatedly(mirror));
         }
 
         Run run() {

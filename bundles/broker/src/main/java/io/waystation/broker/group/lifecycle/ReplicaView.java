@@ -50,6 +50,14 @@ public final class ReplicaView {
         return attached != null && attached.decisions().isHandingOver();
     }
 
+    /**
+     * Returns whether this node is master, but has not applied its whole log because the mirror
+     * site has not confirmed it.
+     */
+    public boolean isReadOnly() {
+        return site.isReadOnly();
+    }
+
     /** Returns whether this replica's data is about to be replaced by the other site's. */
     public boolean isObsolete() {
         return site.state().isObsolete();

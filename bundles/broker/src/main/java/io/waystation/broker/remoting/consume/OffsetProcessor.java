@@ -86,6 +86,9 @@ public final class OffsetProcessor {
      * exist.
      */
     private boolean isUpToDate() {
+        if (context.replica().isReadOnly()) {
+            return false;
+        }
         GroupStatus status = context.replica().status();
         return status.role() == GroupStatus.Role.MASTER
                 || (status.master() != null

@@ -1,0 +1,182 @@
+package io.waystation.simulation.cluster;
+
+import static io.waystation.simulation.cluster.TwoSites.TOPIC;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.NodeId;
+import io.waystation.spi.replication.GroupOptions;
+import io.waystation.spi.site.LogPoint;
+import io.waystation.spi.site.LogSource;
+import io.waystation.spi.site.SiteAuthority;
+import io.waystation.spi.site.SiteGroup;
+import io.waystation.spi.site.SiteStatus;
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tests the brokers of a primary site whose log is synchronous. The link is not started: the test
+ * copies and confirms the records itself.
+ */
+@Tag("full")
+@Tag("dr")
+class HeldRecordsTest {
+    private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
+    @TempDir private Path directory;
+    private TwoSites sites;
+
+    @AfterEach
+    void close() throws IOException {
+        sites.close();
+        background.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"single", "sync", "async", "raft"})
+    void noReplicaExposesAMessageBeforeTheMirrorHasIt(String strategy) throws Exception {
+        start(strategy);
+        assertNotEquals(ResponseCode.SUCCESS, send("held").code());
+        awaitEveryReplica(List.of("confirmed"));
+
+        // The next master finds the unconfirmed record in its log.
+        NodeId first = sites.a.master();
+        sites.a.stop(first);
+        if (sites.a.nodes.size() == 1) {
+            sites.a.startBroker(first);
+        }
+        observeMirror();
+        SiteStatus next = sites.a.status();
+        assertEquals(1, next.committed().messages() - next.exposed().messages());
+        assertNotEquals(ResponseCode.SUCCESS, send("held").code(), "a resend is not acknowledged");
+        awaitEveryReplica(List.of("confirmed"));
+
+        sites.await(
+                "the writers",
+                () -> {
+                    mirror();
+                    return send("held").code() == ResponseCode.SUCCESS;
+                });
+        awaitEveryReplica(List.of("confirmed", "held"));
+    }
+
+    @Test
+    void aStrategyChangeWaitsForTheMirror() throws Exception {
+        start("sync");
+        Future<RemotingCommand> held = background.submit(() -> send("held"));
+        sites.await("a held record", () -> sites.a.status().committed().messages() == 2);
+        sites.a.controller.set(GroupOptions.STRATEGY, "raft");
+        assertNotEquals(ResponseCode.SUCCESS, held.get(1, TimeUnit.MINUTES).code());
+        awaitEveryReplica(List.of("confirmed"));
+
+        sites.await(
+                "the new strategy",
+                () -> {
+                    mirror();
+                    return sites.a.controller.group().strategyEpoch().strategy().equals("raft");
+                });
+        awaitEveryReplica(List.of("confirmed", "held"));
+    }
+
+    @Test
+    void aWaitingPullGetsNothingThatAFailoverHasDiscarded() throws Exception {
+        start("single");
+        try (RawClient consumer = new RawClient(sites.a.status().address())) {
+            RemotingCommand request = RawClient.longPollRequest(TOPIC, 1);
+            Future<Integer> pulled = background.submit(() -> consumer.code(request));
+            assertNotEquals(ResponseCode.SUCCESS, send("lost").code());
+
+            long fork = sites.b.status().committed().position();
+            done(authority(sites.b).promote(1));
+            authority(sites.a).observe(2, "", "");
+            done(authority(sites.a).invalidate(sites.b.status().epoch(), fork));
+            assertEquals(ResponseCode.PULL_RETRY_IMMEDIATELY, pulled.get(1, TimeUnit.MINUTES));
+        }
+        assertTrue(sites.b.status().isSynchronous());
+        assertNotEquals(ResponseCode.SUCCESS, sites.b.trySend("alone").code());
+        done(authority(sites.b).waiveMirror(2));
+        assertEquals(List.of("confirmed", "alone"), List.copyOf(sites.b.read().values()));
+    }
+
+    private void start(String strategy) throws Exception {
+        sites = new TwoSites(directory, strategy, "single");
+        sites.a.startBrokers();
+        sites.b.startBrokers();
+        observeMirror();
+        SiteAuthority primary = authority(sites.a);
+        done(primary.assign("a", done(primary.pause(60_000))));
+
+        sites.await("the first send", () -> send("confirmed").code() == ResponseCode.SUCCESS);
+        done(primary.requireMirror(1));
+        mirror();
+    }
+
+    private void observeMirror() {
+        sites.a
+                .replicas()
+                .map(SiteGroup::authority)
+                .forEach(
+                        authority -> {
+                            authority.observeFeatureLevel(3);
+                            authority.observe(0, "", "");
+                        });
+    }
+
+    /** Copies the primary's committed records to the mirror and confirms them. */
+    private void mirror() throws Exception {
+        SiteGroup primary = sites.a.replica(sites.a.master());
+        LogPoint end = sites.b.status().committed();
+        LogSource.Read read = primary.source().read(end, 1 << 20, 0);
+        if (!read.records().isEmpty()) {
+            end = done(authority(sites.b).append(end, read.records()));
+        }
+        primary.authority().confirm(1, end);
+    }
+
+    private RemotingCommand send(String body) throws Exception {
+        try (RawClient client = new RawClient(sites.a.status().address())) {
+            return client.sendWithId(TOPIC, body, body);
+        }
+    }
+
+    /** Waits until every running replica has the master's commit and serves these messages. */
+    private void awaitEveryReplica(List<String> bodies) {
+        for (SiteGroup replica : sites.a.replicas().toList()) {
+            sites.await(
+                    bodies + " on every replica",
+                    () -> {
+                        SiteStatus status = replica.status().orElseThrow();
+                        try (RawClient client = new RawClient(status.address())) {
+                            return status.committed().equals(sites.a.status().committed())
+                                    && client.tryRead(TOPIC, 0) != null
+                                    && client.pull(TOPIC, 0).equals(bodies);
+                        }
+                    });
+        }
+    }
+
+    private static SiteAuthority authority(LinkedSite site) {
+        return site.replica(site.master()).authority();
+    }
+
+    private static LogPoint done(CompletableFuture<LogPoint> result) throws Exception {
+        return result.get(1, TimeUnit.MINUTES);
+    }
+}
