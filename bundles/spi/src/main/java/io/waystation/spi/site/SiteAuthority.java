@@ -90,9 +90,9 @@ public interface SiteAuthority {
 
     /**
      * Makes the log synchronous: every later record is acknowledged and delivered only after {@link
-     * #confirm}. The mode is a log record, so it survives restarts, new masters and new epochs,
-     * until {@link #waiveMirror} ends it. This site must be the primary, and both sites must be at
-     * feature level 3.
+     * #confirm}. The mode is a log record, so it survives restarts, new masters and switchovers,
+     * until {@link #waiveMirror} or a promotion ends it. This site must be the primary, and both
+     * sites must be at feature level 3.
      *
      * @param epoch the expected number of the current site epoch
      * @return the end of the record. Once the mirror's log reaches it, a failover loses nothing
@@ -107,8 +107,10 @@ public interface SiteAuthority {
      * the primary.
      *
      * @param epoch the expected number of the current site epoch
+     * @param synchronousFrom the expected {@link SiteStatus#synchronousFrom}; the call fails with
+     *     {@code RETRY} if it has changed, so that a delayed call cannot end a later period
      */
-    default CompletableFuture<LogPoint> waiveMirror(int epoch) {
+    default CompletableFuture<LogPoint> waiveMirror(int epoch, long synchronousFrom) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("waiveMirror"));
     }
 

@@ -3,8 +3,8 @@ package io.waystation.simulation.cluster;
 import static io.waystation.simulation.cluster.TwoSites.TOPIC;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
@@ -109,9 +109,8 @@ class HeldRecordsTest {
             done(authority(sites.a).invalidate(sites.b.status().epoch(), fork));
             assertEquals(ResponseCode.PULL_RETRY_IMMEDIATELY, pulled.get(1, TimeUnit.MINUTES));
         }
-        assertTrue(sites.b.status().isSynchronous());
-        assertNotEquals(ResponseCode.SUCCESS, sites.b.trySend("alone").code());
-        done(authority(sites.b).waiveMirror(2));
+        assertFalse(sites.b.status().isSynchronous(), "the new primary has no mirror");
+        assertEquals(ResponseCode.SUCCESS, sites.b.trySend("alone").code());
         assertEquals(List.of("confirmed", "alone"), List.copyOf(sites.b.read().values()));
     }
 

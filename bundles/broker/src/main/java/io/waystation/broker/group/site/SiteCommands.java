@@ -84,10 +84,13 @@ final class SiteCommands implements SiteAuthority {
     }
 
     @Override
-    public CompletableFuture<LogPoint> waiveMirror(int epoch) {
+    public CompletableFuture<LogPoint> waiveMirror(int epoch, long synchronousFrom) {
         return call(
                 result -> {
                     requirePrimaryOf(epoch);
+                    retryUnless(
+                            state.synchronousFrom() == synchronousFrom,
+                            "The mirroring mode has changed meanwhile");
                     gate.sync().waive(result);
                 });
     }

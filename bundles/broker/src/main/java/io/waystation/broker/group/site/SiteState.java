@@ -2,6 +2,7 @@ package io.waystation.broker.group.site;
 
 import io.waystation.broker.group.lineage.LineageState;
 import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.Lineage;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.SiteEpoch;
@@ -176,7 +177,7 @@ public final class SiteState {
             point = new LogPoint(record.endPosition(), 0, 0, 0);
             return;
         }
-        applyMode(record, found != null, changes);
+        applyMode(record, found, changes);
         LogPoint next = point.after(record);
         point = next;
         changes.put(
@@ -191,12 +192,17 @@ public final class SiteState {
         }
     }
 
-    private void applyMode(BatchRecord record, boolean startsEpoch, StateChanges changes) {
+    private void applyMode(BatchRecord record, @Nullable SiteEntry site, StateChanges changes) {
+        if (!isSynchronous() && !record.contains(EntryKind.SITE_SYNC)) {
+            return;
+        }
+        // A switchover keeps the mode. After a failover, the new primary has no mirror.
+        boolean isFailover = site != null && site.epoch().forkPosition() < site.epoch().position();
         SyncEntry sync = SyncEntry.in(record);
-        if (SyncEntry.WAIVED.equals(sync)) {
+        if (SyncEntry.WAIVED.equals(sync) || isFailover) {
             synchronousFrom = -1;
             changes.delete(SYNC_KEY);
-        } else if (SyncEntry.REQUIRED.equals(sync) || (startsEpoch && isSynchronous())) {
+        } else if (SyncEntry.REQUIRED.equals(sync) || site != null) {
             synchronousFrom = record.endPosition();
             changes.put(
                     SYNC_KEY,

@@ -70,7 +70,7 @@ final class SynchronousLogTest extends PopFixture {
 
     @Test
     void suppressesEarlyAcknowledgementsFromTheRecordThatRequiresTheMirror() {
-        done(authority().waiveMirror(1));
+        waive();
         group.store.log().hold(true);
         var unused = authority().requireMirror(1);
         send("a");
@@ -162,7 +162,7 @@ final class SynchronousLogTest extends PopFixture {
     void aWaiverReleasesHeldRecordsAndSurvivesARestart() {
         send("held");
         group.advanceMs(5_000);
-        done(authority().waiveMirror(1));
+        waive();
         assertEquals(List.of("old", "held"), group.bodies("T", 0));
 
         restartWith(PAIRED);
@@ -186,10 +186,20 @@ final class SynchronousLogTest extends PopFixture {
     }
 
     @Test
+    void aDelayedWaiverDoesNotEndALaterPeriod() {
+        long first = site().state().synchronousFrom();
+        long second = done(authority().requireMirror(1)).position();
+        CompletableFuture<LogPoint> delayed = authority().waiveMirror(1, first);
+        group.executor.run();
+        assertTrue(delayed.isCompletedExceptionally());
+        assertEquals(second, site().state().synchronousFrom());
+    }
+
+    @Test
     void aRestartedMasterAcceptsAWaiver() {
         send("held");
         restartWith(PAIRED);
-        done(authority().waiveMirror(1));
+        waive();
         send("next");
         assertEquals(List.of("old", "held", "next"), group.bodies("T", 0));
     }
@@ -262,7 +272,7 @@ final class SynchronousLogTest extends PopFixture {
 
     @Test
     void requiresFeatureLevelThreeAtBothSites() {
-        done(authority().waiveMirror(1));
+        waive();
         authority().observeFeatureLevel(2);
         assertRequireFails();
         authority().observeFeatureLevel(3);
@@ -290,6 +300,10 @@ final class SynchronousLogTest extends PopFixture {
         group.send("T", 0, body);
         group.executor.run();
         return site().state().committed();
+    }
+
+    private void waive() {
+        done(authority().waiveMirror(1, site().state().synchronousFrom()));
     }
 
     private void confirmAll() {
