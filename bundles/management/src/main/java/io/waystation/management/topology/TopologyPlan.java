@@ -69,7 +69,7 @@ public record TopologyPlan(List<Step> steps, List<String> obstacles) {
     }
 
     /** Returns this plan, or throws INVALID with its failed preconditions. */
-    public TopologyPlan checked() {
+    TopologyPlan checked() {
         if (!obstacles.isEmpty()) {
             throw new ManagementException(Reason.INVALID, String.join("; ", obstacles));
         }

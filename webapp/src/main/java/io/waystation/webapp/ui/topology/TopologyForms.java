@@ -10,12 +10,15 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.NodeLifecycle;
+import io.waystation.management.topology.TopologyPlan;
 import io.waystation.management.topology.TopologyReport;
 import io.waystation.management.topology.TopologyReport.GroupEntry;
 import io.waystation.management.topology.TopologyReport.NodeEntry;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.PlanForm;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The dialogs of {@link TopologyView}. */
 final class TopologyForms {
@@ -40,57 +43,54 @@ final class TopologyForms {
         strategyField.setItems("sync", "async", "raft");
         strategyField.setValue("sync");
         IntegerField portField = portField();
-        new PlanDialog(
-                        view,
-                        "create-broker-group",
-                        nameField,
-                        membersField,
-                        strategyField,
-                        portField)
-                .open(
-                        () -> {
-                            String name = nameField.getValue().strip();
-                            List<String> members =
-                                    membersField.getValue().stream().sorted().toList();
-                            String strategy = strategyField.getValue();
-                            int port = portField.getOptionalValue().orElse(0);
-                            return new PlanDialog.Request(
-                                    () -> groups.previewCreate(name, members, strategy, port),
-                                    () -> groups.create(name, members, strategy, port));
-                        });
+        open(
+                "create-broker-group",
+                List.of(nameField, membersField, strategyField, portField),
+                () -> {
+                    String name = nameField.getValue().strip();
+                    List<String> members = membersField.getValue().stream().sorted().toList();
+                    String strategy = strategyField.getValue();
+                    int port = portField.getOptionalValue().orElse(0);
+                    return request(
+                            () -> groups.previewCreate(name, members, strategy, port),
+                            () -> groups.create(name, members, strategy, port));
+                });
     }
 
     void spreadTopics(GroupEntry group) {
-        new PlanDialog(view, "spread-topics")
-                .open(
-                        () ->
-                                new PlanDialog.Request(
-                                        () -> groups.previewSpreadTopics(group.name()),
-                                        () -> groups.spreadTopics(group.name())));
+        open(
+                "spread-topics",
+                List.of(),
+                () ->
+                        request(
+                                () -> groups.previewSpreadTopics(group.name()),
+                                () -> groups.spreadTopics(group.name())));
     }
 
     void movePort(GroupEntry group) {
         IntegerField field = portField();
-        new PlanDialog(view, "move-port", field)
-                .open(
-                        () -> {
-                            int port = field.getOptionalValue().orElse(0);
-                            return new PlanDialog.Request(
-                                    () -> groups.previewMovePort(group.name(), port),
-                                    () -> groups.movePort(group.name(), port));
-                        });
+        open(
+                "move-port",
+                List.of(field),
+                () -> {
+                    int port = field.getOptionalValue().orElse(0);
+                    return request(
+                            () -> groups.previewMovePort(group.name(), port),
+                            () -> groups.movePort(group.name(), port));
+                });
     }
 
     void deleteGroup(GroupEntry group) {
         Checkbox field = labelled(new Checkbox(), "force");
-        new PlanDialog(view, "delete-broker-group", field)
-                .open(
-                        () -> {
-                            boolean force = field.getValue();
-                            return new PlanDialog.Request(
-                                    () -> groups.previewDelete(group.name(), force),
-                                    () -> groups.delete(group.name(), force));
-                        });
+        open(
+                "delete-broker-group",
+                List.of(field),
+                () -> {
+                    boolean force = field.getValue();
+                    return request(
+                            () -> groups.previewDelete(group.name(), force),
+                            () -> groups.delete(group.name(), force));
+                });
     }
 
     void changeNode(NodeEntry node) {
@@ -99,18 +99,17 @@ final class TopologyForms {
         CheckboxGroup<String> rolesField = labelled(new CheckboxGroup<>(), "roles");
         rolesField.setItems(NodeLifecycle.ROLES);
         rolesField.select(node.roles());
-        new PlanDialog(view, "change-node", zoneField, rolesField)
-                .open(
-                        () -> {
-                            String zone = zoneField.getValue();
-                            List<String> roles =
-                                    NodeLifecycle.ROLES.stream()
-                                            .filter(rolesField::isSelected)
-                                            .toList();
-                            return new PlanDialog.Request(
-                                    () -> nodes.previewChange(node.id(), zone, roles),
-                                    () -> nodes.change(node.id(), zone, roles));
-                        });
+        open(
+                "change-node",
+                List.of(zoneField, rolesField),
+                () -> {
+                    String zone = zoneField.getValue();
+                    List<String> roles =
+                            NodeLifecycle.ROLES.stream().filter(rolesField::isSelected).toList();
+                    return request(
+                            () -> nodes.previewChange(node.id(), zone, roles),
+                            () -> nodes.change(node.id(), zone, roles));
+                });
     }
 
     void decommission(NodeEntry node) {
@@ -121,14 +120,40 @@ final class TopologyForms {
                         .filter(id -> !id.equals(node.id()))
                         .toList());
         field.setHelperText(view.getTranslation("topology.automatic"));
-        new PlanDialog(view, "decommission", field)
-                .open(
-                        () -> {
-                            String replacement = field.getOptionalValue().orElse("");
-                            return new PlanDialog.Request(
-                                    () -> nodes.previewDecommission(node.id(), replacement),
-                                    () -> nodes.decommission(node.id(), replacement));
-                        });
+        open(
+                "decommission",
+                List.of(field),
+                () -> {
+                    String replacement = field.getOptionalValue().orElse("");
+                    return request(
+                            () -> nodes.previewDecommission(node.id(), replacement),
+                            () -> nodes.decommission(node.id(), replacement));
+                });
+    }
+
+    private void open(
+            String action,
+            List<Component> fields,
+            Supplier<PlanForm.Request<TopologyPlan>> request) {
+        new PlanForm(view, action, fields.toArray(Component[]::new))
+                .open(request, _ -> view.showInfo(view.getTranslation("topology.done." + action)));
+    }
+
+    private PlanForm.Request<TopologyPlan> request(
+            Supplier<TopologyPlan> preview, Supplier<TopologyPlan> apply) {
+        return new PlanForm.Request<>(() -> translate(preview.get()), apply);
+    }
+
+    private PlanForm.Plan translate(TopologyPlan plan) {
+        return new PlanForm.Plan(
+                plan.steps().stream()
+                        .map(
+                                step ->
+                                        view.getTranslation(
+                                                "topology.step." + step.kind(),
+                                                step.arguments().toArray()))
+                        .toList(),
+                plan.obstacles());
     }
 
     private IntegerField portField() {
