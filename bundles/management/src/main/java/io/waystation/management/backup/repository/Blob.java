@@ -1,0 +1,36 @@
+package io.waystation.management.backup.repository;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/**
+ * A reference to an immutable object of a series.
+ *
+ * @param name {@code TIME/UUID}, where {@code TIME} is the run that wrote the object
+ * @param bytes the size before encryption
+ * @param sha256 the hexadecimal hash of the content before encryption
+ */
+public record Blob(String name, int bytes, String sha256) {
+    private static final Pattern NAME = Pattern.compile("[0-9TZ]+/[0-9a-f-]+");
+
+    /** Rejects a name that could lead out of the series. */
+    public Blob {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("Invalid object name");
+        }
+    }
+
+    static String sha256(byte[] content) {
+        return HexFormat.of().formatHex(digest().digest(content));
+    }
+
+    static MessageDigest digest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is unavailable", e);
+        }
+    }
+}

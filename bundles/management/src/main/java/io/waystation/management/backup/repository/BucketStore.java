@@ -1,0 +1,267 @@
+package io.waystation.management.backup.repository;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.retry.RetryMode;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Stores objects in an S3-compatible bucket. The client is configured explicitly. The SDK's default
+ * providers would read the environment and the user's files, and contact a metadata service.
+ */
+final class BucketStore implements ObjectStore {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
+
+    /** The limit for one request, including its three attempts. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
+
+    private final BackupTarget target;
+    private final SdkHttpClient http;
+    private final S3Client client;
+
+    private BucketStore(BackupTarget target) {
+        this.target = target;
+        String hostPrefix = "://" + target.bucket() + ".";
+        http = httpClient(target.caCertificate());
+        client =
+                S3Client.builder()
+                        .httpClient(http)
+                        .endpointOverride(URI.create(target.endpoint().replace(hostPrefix, "://")))
+                        .forcePathStyle(!target.endpoint().contains(hostPrefix))
+                        .region(Region.of(target.region()))
+                        .credentialsProvider(
+                                StaticCredentialsProvider.create(
+                                        AwsBasicCredentials.create(
+                                                target.accessKey(), target.secretKey())))
+                        .defaultsMode(DefaultsMode.STANDARD)
+                        .dualstackEnabled(false)
+                        .fipsEnabled(false)
+                        .disableS3ExpressSessionAuth(true)
+                        // Many S3-compatible servers reject trailing checksums and chunked uploads.
+                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                        .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
+                        .overrideConfiguration(
+                                overrides ->
+                                        overrides
+                                                .defaultProfileFile(
+                                                        ProfileFile.aggregator().build())
+                                                .retryStrategy(RetryMode.STANDARD)
+                                                .apiCallTimeout(REQUEST_TIMEOUT))
+                        .build();
+    }
+
+    /** Creates a store. The return type keeps callers from loading the SDK until they call this. */
+    static ObjectStore open(BackupTarget target) {
+        return new BucketStore(target);
+    }
+
+    private static SdkHttpClient httpClient(String caCertificate) {
+        UrlConnectionHttpClient.Builder builder =
+                UrlConnectionHttpClient.builder()
+                        .connectionTimeout(CONNECT_TIMEOUT)
+                        .socketTimeout(READ_TIMEOUT)
+                        .proxyConfiguration(
+                                proxy ->
+                                        proxy.useSystemPropertyValues(false)
+                                                .useEnvironmentVariablesValues(false));
+        if (!caCertificate.isEmpty()) {
+            builder.tlsTrustManagersProvider(trusting(caCertificate)::getTrustManagers);
+        }
+        return builder.build();
+    }
+
+    private static TrustManagerFactory trusting(String pem) {
+        try {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(
+                                    new ByteArrayInputStream(
+                                            pem.getBytes(StandardCharsets.UTF_8)))) {
+                trusted.setCertificateEntry("ca-" + trusted.size(), certificate);
+            }
+            TrustManagerFactory factory =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(trusted);
+            return factory;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "The CA certificate cannot be read; give it in PEM format, from BEGIN"
+                            + " CERTIFICATE to END CERTIFICATE",
+                    e);
+        }
+    }
+
+    @Override
+    public void put(String key, byte[] content) {
+        try {
+            client.putObject(
+                    request -> request.bucket(target.bucket()).key(target.prefix() + key),
+                    RequestBody.fromContentProvider(
+                            () -> new ByteArrayInputStream(content),
+                            content.length,
+                            "application/octet-stream"));
+        } catch (SdkException | UncheckedIOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public Optional<byte[]> get(String key, int bytesMax) {
+        try {
+            return Optional.of(
+                    client.getObject(
+                            request -> request.bucket(target.bucket()).key(target.prefix() + key),
+                            (response, body) -> {
+                                byte[] content = body.readNBytes(bytesMax);
+                                // A broken connection must not look like a damaged object.
+                                Long length = response.contentLength();
+                                if (length != null && content.length < Math.min(length, bytesMax)) {
+                                    throw RetryableException.create("the response ended early");
+                                }
+                                return content;
+                            }));
+        } catch (NoSuchKeyException e) {
+            return Optional.empty();
+        } catch (SdkException | UncheckedIOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public List<String> list(String path) {
+        try {
+            return client
+                    .listObjectsV2Paginator(
+                            request ->
+                                    request.bucket(target.bucket())
+                                            .prefix(target.prefix() + path + "/"))
+                    .contents()
+                    .stream()
+                    .map(object -> object.key().substring(target.prefix().length()))
+                    .toList();
+        } catch (SdkException | UncheckedIOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public List<String> roots() {
+        try {
+            return client
+                    .listObjectsV2Paginator(
+                            request ->
+                                    request.bucket(target.bucket())
+                                            .prefix(target.prefix())
+                                            .delimiter("/"))
+                    .commonPrefixes()
+                    .stream()
+                    .map(
+                            common ->
+                                    common.prefix()
+                                            .substring(target.prefix().length())
+                                            .replace("/", ""))
+                    .toList();
+        } catch (SdkException | UncheckedIOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        try {
+            client.deleteObject(
+                    request -> request.bucket(target.bucket()).key(target.prefix() + key));
+        } catch (SdkException | UncheckedIOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Describes a failure. The server's own message is omitted, because it can quote the keys. */
+    private ManagementException failed(RuntimeException failure) {
+        if (failure instanceof S3Exception response) {
+            return refused(response);
+        }
+        Throwable cause = failure;
+        boolean isTls = false;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+            isTls |= cause instanceof SSLException;
+        }
+        String pattern =
+                isTls
+                        ? "TLS with %s failed (%s); check the endpoint, and give the certificate of"
+                                + " its CA"
+                        : "The server %s is unreachable (%s); check the endpoint and the network";
+        return new ManagementException(Reason.FAILED, pattern.formatted(target.endpoint(), cause));
+    }
+
+    private ManagementException refused(S3Exception response) {
+        String code =
+                response.awsErrorDetails() == null || response.awsErrorDetails().errorCode() == null
+                        ? "HTTP " + response.statusCode()
+                        : response.awsErrorDetails().errorCode();
+        String pattern =
+                switch (code) {
+                    case "NoSuchBucket" ->
+                            "The bucket %s does not exist at %s (%s); create it, or correct its"
+                                    + " name";
+                    case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
+                            "The keys for bucket %s are rejected by %s (%s); correct the access key"
+                                    + " and the secret key";
+                    case "AccessDenied" ->
+                            "Access to bucket %s is denied by %s (%s); check that it exists, and"
+                                + " let the access key list, read, write and delete its objects";
+                    case "RequestTimeTooSkewed" ->
+                            "A request for bucket %s is rejected by %s (%s); correct this node's"
+                                    + " clock";
+                    default ->
+                            "A request for bucket %s is rejected by %s (%s); check the endpoint,"
+                                    + " the region and the server's log";
+                };
+        return new ManagementException(
+                response.statusCode() < 500 ? Reason.INVALID : Reason.FAILED,
+                pattern.formatted(target.bucket(), target.endpoint(), code));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        http.close();
+    }
+}

@@ -1,0 +1,37 @@
+package io.waystation.management.backup.repository;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The manifest of a complete, verified cluster backup.
+ *
+ * @param id {@code SERIES/TIME}, which is unique within a target
+ * @param startedMs when the backup began, in epoch milliseconds
+ * @param controller the controller's state
+ * @param warnings what the backup may lack; empty if every group was confirmed to be current
+ */
+public record ClusterBackup(
+        String id,
+        String clusterId,
+        String clusterName,
+        long startedMs,
+        boolean isEncrypted,
+        List<GroupCopy> groups,
+        Blob controller,
+        List<String> warnings) {
+    public ClusterBackup {
+        groups = List.copyOf(groups);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the copy of a group, or empty if the backup does not have the group. */
+    public Optional<GroupCopy> group(String name) {
+        return groups.stream().filter(copy -> copy.group().equals(name)).findFirst();
+    }
+
+    /** Returns the id of the run that wrote the backup, which is the last part of {@link #id}. */
+    public String run() {
+        return id.substring(id.indexOf('/') + 1);
+    }
+}

@@ -1,0 +1,23 @@
+package io.waystation.management.backup.repository;
+
+/**
+ * One broker group in a cluster backup.
+ *
+ * @param node the node whose replica was copied
+ * @param timeMs when the copy began, in epoch milliseconds
+ * @param position the log position up to which the copy is complete, exclusive
+ * @param bytes the size of the group's files
+ * @param bytesAdded the part of {@code bytes} that no earlier backup had stored
+ * @param isConfirmed whether the replica had everything that its master had committed
+ * @param index the list of the group's files
+ */
+public record GroupCopy(
+        String group,
+        String node,
+        String strategy,
+        long timeMs,
+        long position,
+        long bytes,
+        long bytesAdded,
+        boolean isConfirmed,
+        Blob index) {}

@@ -1,0 +1,88 @@
+package io.waystation.management.backup.repository;
+
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupSink;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+
+/**
+ * Stores one group's backup in a series. Files are split into blobs, so their size is not limited
+ * by the target. A blob that the base backup has is shared instead of stored again. Every blob, new
+ * or shared, is read back from the target, so damage to the base does not spread. Not thread-safe.
+ */
+public final class GroupUpload implements BackupSink {
+    static final int BLOB_BYTES_MAX = 8 << 20;
+
+    private final Series series;
+    private final String run;
+    private final Map<String, Blob> baseByHash = new HashMap<>();
+    private final List<GroupIndex.Entry> files = new ArrayList<>();
+    private long bytesAdded;
+
+    /**
+     * Prepares the upload.
+     *
+     * @param base the group's copy in the newest backup of the series. Older backups must not be
+     *     used, because they may be deleted at any time
+     */
+    public GroupUpload(Series series, String run, Optional<GroupCopy> base) {
+        this.series = series;
+        this.run = run;
+        base.flatMap(series::index).stream()
+                .flatMap(GroupIndex::blobs)
+                .forEach(blob -> baseByHash.put(blob.sha256(), blob));
+    }
+
+    @Override
+    public String add(String name, Path file, IntConsumer progress) throws IOException {
+        MessageDigest digest = Blob.digest();
+        List<Blob> blobs = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            for (byte[] part = in.readNBytes(BLOB_BYTES_MAX);
+                    part.length > 0;
+                    part = in.readNBytes(BLOB_BYTES_MAX)) {
+                digest.update(part);
+                blobs.add(store(part));
+                progress.accept(part.length);
+            }
+        }
+        files.add(new GroupIndex.Entry(name, blobs));
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    private Blob store(byte[] content) {
+        Blob shared = baseByHash.get(Blob.sha256(content));
+        if (shared != null && series.read(shared).isPresent()) {
+            return shared;
+        }
+        bytesAdded += content.length;
+        return series.add(run, content);
+    }
+
+    /** Stores the index of the files that were added, and returns the finished copy. */
+    public GroupCopy finish(BackupSink.Result result) {
+        GroupIndex index = new GroupIndex(files);
+        BackupOrigin origin = result.origin();
+        return new GroupCopy(
+                origin.group().value(),
+                origin.node().value(),
+                origin.strategy(),
+                origin.timeMs(),
+                result.position(),
+                index.blobs().mapToLong(Blob::bytes).sum(),
+                bytesAdded,
+                origin.isConfirmed(),
+                series.add(run, Series.json(index)));
+    }
+}

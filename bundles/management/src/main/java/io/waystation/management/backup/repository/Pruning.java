@@ -1,0 +1,76 @@
+package io.waystation.management.backup.repository;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A plan to delete old backups, and the blobs of interrupted runs, from a series. Immutable.
+ *
+ * <p>The plan is safe to execute at any later time, provided that no later run had started when the
+ * planning ended. The caller must confirm that. A later run then shares only blobs of the newest
+ * backup, which the plan keeps, and writes only objects that the plan does not list.
+ */
+public final class Pruning {
+    private final Series series;
+    private final List<String> paths;
+
+    private Pruning(Series series, List<String> paths) {
+        this.series = series;
+        this.paths = paths;
+    }
+
+    /**
+     * Plans to keep the newest backup, and all backups up to the {@code keep} newest good ones. A
+     * backup is good if it has no warning and none of its objects is missing.
+     *
+     * @param run the current run; its objects and those of later runs are never deleted
+     */
+    public static Pruning plan(Series series, String run, int keep) {
+        List<String> runs = series.runs();
+        Set<String> blobs = series.names("data").collect(Collectors.toCollection(TreeSet::new));
+        Set<String> needed = new HashSet<>();
+        Set<String> damagedRuns = new HashSet<>();
+        List<String> paths = new ArrayList<>();
+        boolean hasNewest = false;
+        int good = 0;
+        for (String each : runs) {
+            Optional<ClusterBackup> backup = good < keep ? series.manifest(each) : Optional.empty();
+            boolean hasWarning = backup.filter(found -> !found.warnings().isEmpty()).isPresent();
+            if (good >= keep || (hasWarning && hasNewest)) {
+                paths.add("backups/" + each);
+                continue;
+            }
+            Set<String> own = new HashSet<>();
+            boolean isIntact =
+                    backup.isPresent()
+                            && series.collectBlobs(backup.get(), own)
+                            && blobs.containsAll(own);
+            needed.addAll(own);
+            if (!isIntact) {
+                damagedRuns.add(each);
+            } else if (each.compareTo(run) <= 0) {
+                hasNewest = true;
+                good += hasWarning ? 0 : 1;
+            }
+        }
+        for (String blob : blobs) {
+            String writer = blob.split("/", 2)[0];
+            if (writer.compareTo(run) < 0
+                    && !needed.contains(blob)
+                    && !damagedRuns.contains(writer)) {
+                paths.add("data/" + blob);
+            }
+        }
+        return new Pruning(series, paths);
+    }
+
+    /** Deletes the objects, manifests first, so that an interruption leaves no broken backup. */
+    public void execute() {
+        paths.forEach(series::delete);
+    }
+}

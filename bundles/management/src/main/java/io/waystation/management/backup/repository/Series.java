@@ -1,0 +1,225 @@
+package io.waystation.management.backup.repository;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The backups that one cluster wrote to a target with one passphrase. Methods block, and throw a
+ * {@link ManagementException} if the target fails. Thread-safe.
+ *
+ * <p>A manifest has three lines: the format and its version, the SHA-256 hash of the third line,
+ * and a {@link ClusterBackup} as JSON.
+ */
+public final class Series {
+    /** The limit for a manifest, a group's index and the controller's state. */
+    static final int OBJECT_BYTES_MAX = 64 << 20;
+
+    private static final String FORMAT = "waystation-cluster-backup ";
+    private static final int VERSION = 1;
+    private static final Pattern RUN = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private final ObjectStore store;
+    private final String clusterId;
+    private final @Nullable SeriesKey key;
+    private final String name;
+
+    Series(ObjectStore store, String clusterId, String passphrase) {
+        this.store = store;
+        this.clusterId = clusterId;
+        key = passphrase.isEmpty() ? null : SeriesKey.derive(clusterId, passphrase);
+        name = key == null ? clusterId : clusterId + "." + key.id();
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns the ids of the runs that wrote a manifest, newest first. */
+    public List<String> runs() {
+        return names("backups")
+                .filter(RUN.asMatchPredicate())
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /** Returns the names of the objects in a directory of this series. */
+    Stream<String> names(String directory) {
+        String path = name + "/" + directory;
+        return store.list(path).stream().map(each -> each.substring(path.length() + 1));
+    }
+
+    /** Returns the manifest that a run wrote, or empty if it is missing or damaged. */
+    public Optional<ClusterBackup> manifest(String run) {
+        String[] lines =
+                get("backups/" + run)
+                        .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
+                        .orElse("")
+                        .split("\n", 3);
+        if (lines.length < 3 || !lines[0].matches(FORMAT + "[0-9]{1,9}")) {
+            return Optional.empty();
+        }
+        if (Integer.parseInt(lines[0].substring(FORMAT.length())) > VERSION) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "The backup %s/%s was written by a newer release; upgrade this node"
+                            .formatted(name, run));
+        }
+        return Optional.of(lines[2].getBytes(StandardCharsets.UTF_8))
+                .filter(json -> Blob.sha256(json).equals(lines[1]))
+                .flatMap(json -> parse(json, ClusterBackup.class))
+                .filter(backup -> backup.id().equals(name + "/" + run));
+    }
+
+    /**
+     * Completes a backup. Checks that all its blobs exist, stores the controller's state, and
+     * writes the manifest last.
+     */
+    public ClusterBackup complete(
+            String run,
+            String clusterName,
+            long startedMs,
+            List<GroupCopy> groups,
+            byte[] controllerState) {
+        ClusterBackup backup =
+                new ClusterBackup(
+                        name + "/" + run,
+                        clusterId,
+                        clusterName,
+                        startedMs,
+                        key != null,
+                        groups,
+                        add(run, controllerState),
+                        groups.stream()
+                                .filter(copy -> !copy.isConfirmed())
+                                .map(Series::warning)
+                                .toList());
+        Set<String> needed = new HashSet<>();
+        if (!collectBlobs(backup, needed)
+                || !names("data").collect(Collectors.toSet()).containsAll(needed)) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "Objects of the new backup are missing from the target; check that all nodes"
+                            + " share it and that nothing else deletes from it");
+        }
+        byte[] json = json(backup);
+        String text =
+                FORMAT
+                        + VERSION
+                        + "\n"
+                        + Blob.sha256(json)
+                        + "\n"
+                        + new String(json, StandardCharsets.UTF_8);
+        put("backups/" + run, text.getBytes(StandardCharsets.UTF_8));
+        return backup;
+    }
+
+    private static String warning(GroupCopy copy) {
+        return "Group "
+                + copy.group()
+                + " had no reachable master, so its backup can lack messages or include"
+                + " unacknowledged ones.";
+    }
+
+    /** Adds the names of a backup's blobs to a set. Returns false if an index is unreadable. */
+    boolean collectBlobs(ClusterBackup backup, Set<String> names) {
+        boolean isComplete = true;
+        names.add(backup.controller().name());
+        for (GroupCopy copy : backup.groups()) {
+            names.add(copy.index().name());
+            Optional<GroupIndex> index = index(copy);
+            index.ifPresent(found -> found.blobs().map(Blob::name).forEach(names::add));
+            isComplete &= index.isPresent();
+        }
+        return isComplete;
+    }
+
+    Optional<GroupIndex> index(GroupCopy copy) {
+        return read(copy.index()).flatMap(json -> parse(json, GroupIndex.class));
+    }
+
+    /** Stores a new blob, and verifies it by reading it back. */
+    Blob add(String run, byte[] content) {
+        Blob blob = new Blob(run + "/" + UUID.randomUUID(), content.length, Blob.sha256(content));
+        put("data/" + blob.name(), content);
+        return blob;
+    }
+
+    /** Returns a blob's content, or empty if it is missing or damaged. */
+    Optional<byte[]> read(Blob blob) {
+        return get("data/" + blob.name())
+                .filter(content -> Blob.sha256(content).equals(blob.sha256()));
+    }
+
+    ManagementException damaged(Blob blob) {
+        return new ManagementException(
+                Reason.INVALID,
+                "The object %s/data/%s is missing or damaged; use another backup"
+                        .formatted(name, blob.name()));
+    }
+
+    private void put(String path, byte[] content) {
+        if (content.length > OBJECT_BYTES_MAX) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "The index of a group's backup is limited to 64 MiB; shorten the group's"
+                            + " retention");
+        }
+        String object = name + "/" + path;
+        store.put(object, key == null ? content : key.encrypt(object, content));
+        if (get(path).filter(stored -> Arrays.equals(stored, content)).isEmpty()) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "The target did not return the object "
+                            + object
+                            + " as it was written; check the target's storage");
+        }
+    }
+
+    private Optional<byte[]> get(String path) {
+        String object = name + "/" + path;
+        // The margin is for the encryption's tags.
+        return store.get(object, OBJECT_BYTES_MAX + (1 << 20))
+                .flatMap(stored -> key == null ? Optional.of(stored) : key.decrypt(object, stored));
+    }
+
+    void delete(String path) {
+        store.delete(name + "/" + path);
+    }
+
+    static byte[] json(Object value) {
+        try {
+            return JSON.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static <T> Optional<T> parse(byte[] json, Class<T> type) {
+        try {
+            return Optional.ofNullable(JSON.readValue(json, type));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}
