@@ -2,15 +2,18 @@ package io.waystation.nameserver;
 
 import com.hazelcast.nio.MemberSocketInterceptor;
 
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -18,8 +21,8 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Authenticates both ends of a new connection between Hazelcast members with the cluster secret,
  * before Hazelcast reads from it. Each end sends a random challenge. It then responds with an HMAC
- * over its role (initiator or acceptor) and both challenges. Each read blocks for at most {@link
- * #TIMEOUT_MS}. The stream that follows is neither encrypted nor signed.
+ * over its role (initiator or acceptor) and both challenges. The peer has {@link #TIMEOUT_MS} for
+ * the whole handshake. The stream that follows is neither encrypted nor signed.
  */
 final class SecretHandshake implements MemberSocketInterceptor {
     private static final int TIMEOUT_MS = 5_000;
@@ -31,6 +34,7 @@ final class SecretHandshake implements MemberSocketInterceptor {
 
     private final SecureRandom random = new SecureRandom();
     private final SecretKeySpec key;
+    private final int timeoutMs;
 
     /**
      * Creates an interceptor.
@@ -38,6 +42,11 @@ final class SecretHandshake implements MemberSocketInterceptor {
      * @param secret the cluster secret, which must not be empty
      */
     SecretHandshake(String secret) {
+        this(secret, TIMEOUT_MS);
+    }
+
+    SecretHandshake(String secret, int timeoutMs) {
+        this.timeoutMs = timeoutMs;
         key = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
     }
 
@@ -57,30 +66,50 @@ final class SecretHandshake implements MemberSocketInterceptor {
     }
 
     private void handshake(Socket socket, byte ownSide, byte otherSide) throws IOException {
-        int timeoutMs = socket.getSoTimeout();
-        socket.setSoTimeout(TIMEOUT_MS);
+        int previousTimeoutMs = socket.getSoTimeout();
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         // The streams are unbuffered, because the bytes after the handshake belong to Hazelcast.
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-        DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] own = new byte[CHALLENGE_LENGTH];
         random.nextBytes(own);
         out.writeInt(MAGIC);
         out.write(own);
         out.flush();
-        byte[] other = new byte[CHALLENGE_LENGTH];
-        if (in.readInt() != MAGIC) {
+        if (ByteBuffer.wrap(read(socket, Integer.BYTES, deadlineNs)).getInt() != MAGIC) {
             throw refused(socket, "uses an unknown protocol");
         }
-        in.readFully(other);
+        byte[] other = read(socket, CHALLENGE_LENGTH, deadlineNs);
         out.write(proof(ownSide, own, other));
         out.flush();
         byte[] expected = proof(otherSide, other, own);
-        byte[] actual = new byte[expected.length];
-        in.readFully(actual);
+        byte[] actual = read(socket, expected.length, deadlineNs);
         if (!MessageDigest.isEqual(expected, actual)) {
             throw refused(socket, "does not have the same cluster secret (cluster.secret)");
         }
-        socket.setSoTimeout(timeoutMs);
+        socket.setSoTimeout(previousTimeoutMs);
+    }
+
+    /** Gives each read only the remaining time, because every byte restarts a socket's timeout. */
+    private byte[] read(Socket socket, int length, long deadlineNs) throws IOException {
+        byte[] bytes = new byte[length];
+        int done = 0;
+        while (done < length) {
+            long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+            if (leftMs <= 0) {
+                throw new SocketTimeoutException(
+                        socket.getRemoteSocketAddress()
+                                + " did not authenticate within "
+                                + timeoutMs
+                                + " ms");
+            }
+            socket.setSoTimeout((int) leftMs);
+            int count = socket.getInputStream().read(bytes, done, length - done);
+            if (count < 0) {
+                throw new EOFException(socket.getRemoteSocketAddress() + " closed the connection");
+            }
+            done += count;
+        }
+        return bytes;
     }
 
     private byte[] proof(byte side, byte[] prover, byte[] challenger) {

@@ -12,9 +12,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 class SecretHandshakeTest {
     private final ServerSocket server;
@@ -30,10 +33,14 @@ class SecretHandshakeTest {
 
     /** Runs the accepting side of the handshake. The future fails if it rejects the peer. */
     private CompletableFuture<Void> accepting(String secret) {
+        return accepting(new SecretHandshake(secret));
+    }
+
+    private CompletableFuture<Void> accepting(SecretHandshake handshake) {
         return CompletableFuture.runAsync(
                 () -> {
                     try (Socket socket = server.accept()) {
-                        new SecretHandshake(secret).onAccept(socket);
+                        handshake.onAccept(socket);
                         socket.getOutputStream().write(77);
                     } catch (IOException e) {
                         throw new CompletionException(e);
@@ -77,6 +84,25 @@ class SecretHandshakeTest {
             socket.getOutputStream().write(proof);
             assertThrows(CompletionException.class, acceptor::join);
         }
+    }
+
+    @Test
+    void disconnectsPeerThatSendsEachByteInTime() throws IOException {
+        CompletableFuture<Void> acceptor = accepting(new SecretHandshake("a secret", 500));
+        try (Socket socket = connect()) {
+            byte[] hello = socket.getInputStream().readNBytes(36);
+            // At this pace, sending the 68 bytes of a handshake takes 6.8 s.
+            for (int i = 0; i < 68 && !acceptor.isDone(); i++) {
+                socket.getOutputStream().write(hello[i % hello.length]);
+                acceptor.handle((_, _) -> true)
+                        .completeOnTimeout(false, 100, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+        } catch (SocketException closedByAcceptor) {
+            // The acceptor's failure is checked below.
+        }
+        Throwable failure = assertThrows(CompletionException.class, acceptor::join).getCause();
+        assertInstanceOf(SocketTimeoutException.class, failure);
     }
 
     @Test
