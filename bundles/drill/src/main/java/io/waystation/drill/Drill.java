@@ -145,9 +145,9 @@ public final class Drill {
             load.stopSending();
             awaiter.report("the load has ended; reading everything back");
             if (sites != null) {
-                history.quarantined(sites.quarantined(TOPIC));
-                awaiter.report(
-                        history.quarantined().size() + " messages of lost sites are in quarantine");
+                Set<ObservedMessage> quarantined = sites.quarantined(TOPIC);
+                awaiter.report(quarantined.size() + " messages of lost sites are in quarantine");
+                history.quarantined(SiteFaults.permittedLosses(quarantined, options.plan()));
             }
             awaitReceived();
             compareStates();
@@ -257,8 +257,11 @@ public final class Drill {
         faults.inject(fault);
         Round round = new Round(fault, site, groups, startNs, System.nanoTime());
         rounds.add(round);
-        awaitSends(round);
+        if (!faults.stopsWrites(fault)) {
+            awaitSends(round);
+        }
         faults.repair(fault);
+        awaitSends(round);
     }
 
     /** Returns the groups that have a replica on the node, or all groups if the name is empty. */

@@ -47,10 +47,12 @@ public record DrillReport(
 
     /**
      * Returns the violations that the replication strategy permits. Under {@code async}, a master
-     * failure loses the messages that no slave has received.
+     * failure loses the messages that no slave has received. A synchronous link between two sites
+     * permits no loss under any strategy.
      */
     private Set<Violation> toleratedViolations() {
         return options.plan().strategy().equals("async")
+                        && options.plan().synchronousGroups().isEmpty()
                 ? Set.of(Violation.LOST, Violation.ELSEWHERE, Violation.NEVER_RECEIVED)
                 : Set.of();
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiException;
 import io.waystation.drill.cluster.Awaiter;
+import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.SiteControl;
 
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Injects and repairs faults that affect an entire site. Not thread-safe. */
 final class SiteFaults {
@@ -84,6 +86,13 @@ final class SiteFaults {
         }
     }
 
+    /** Returns whether a fault leaves a group without the mirror that it needs for writing. */
+    boolean stopsWrites(Fault fault) {
+        return cluster.plan().refusesWithoutMirror()
+                && fault != Fault.SWITCHOVER
+                && fault != Fault.WITNESS_CUT;
+    }
+
     /**
      * Repairs a site fault and waits until the disaster recovery link between the sites works.
      * Fails if an unexpected failover happened.
@@ -113,6 +122,18 @@ final class SiteFaults {
                     });
         }
         return found;
+    }
+
+    /**
+     * Returns the quarantined messages that a failover may drop although they were acknowledged or
+     * delivered. A synchronous group has none.
+     */
+    static Set<ObservedMessage> permittedLosses(
+            Set<ObservedMessage> quarantined, ClusterPlan plan) {
+        Set<String> synchronous = plan.synchronousGroups();
+        return quarantined.stream()
+                .filter(message -> !synchronous.contains(message.location().group()))
+                .collect(Collectors.toSet());
     }
 
     private ObservedMessage recordQuarantined(JsonNode entry, JsonNode message) {

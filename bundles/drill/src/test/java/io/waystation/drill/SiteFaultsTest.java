@@ -2,10 +2,14 @@ package io.waystation.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.SiteLayout;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 final class SiteFaultsTest {
     @Test
@@ -15,6 +19,19 @@ final class SiteFaultsTest {
 
         assertEquals(
                 23, SiteFaults.lostBytes(store, List.of(observed(1, 0, 7), observed(4, 1, 8))));
+    }
+
+    @Test
+    void quarantineExcusesNoLossOfASynchronousGroup() {
+        Set<ObservedMessage> quarantined = Set.of(observed(1, 0, 0));
+
+        assertEquals(quarantined, SiteFaults.permittedLosses(quarantined, plan(Map.of())));
+        assertEquals(
+                Set.of(), SiteFaults.permittedLosses(quarantined, plan(Map.of("dr.mode", "sync"))));
+    }
+
+    private static ClusterPlan plan(Map<String, String> settings) {
+        return new ClusterPlan(1, 1, ClusterPlan.SINGLE, settings, SiteLayout.TWO_AND_WITNESS);
     }
 
     private static ObservedMessage observed(long sequence, long offset, long atNs) {

@@ -1,9 +1,14 @@
 package io.waystation.drill.cluster;
 
+import io.waystation.spi.GroupName;
+import io.waystation.spi.site.SiteConfiguration;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -128,6 +133,31 @@ public record ClusterPlan(
                                                 .mapToObj(i -> brokers.get(i % brokers.size()))
                                                 .toList()))
                 .toList();
+    }
+
+    /** Returns the groups that the settings link synchronously to a second site. */
+    public Set<String> synchronousGroups() {
+        if (sites == SiteLayout.ONE) {
+            return Set.of();
+        }
+        SiteConfiguration link = link();
+        return placement().stream()
+                .map(Group::name)
+                .filter(group -> link.mode(new GroupName(group)) == SiteConfiguration.Mode.SYNC)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether any group refuses writes while its mirror site is lost. */
+    public boolean refusesWithoutMirror() {
+        return synchronousGroups().stream()
+                .map(group -> link().mirrorLoss(new GroupName(group)))
+                .anyMatch(SiteConfiguration.MirrorLoss.REFUSE::equals);
+    }
+
+    private SiteConfiguration link() {
+        Map<String, String> own = new TreeMap<>(settings);
+        own.keySet().retainAll(SiteConfiguration.KEYS);
+        return SiteConfiguration.NONE.with(own);
     }
 
     /** Returns the settings sorted by key, so that they are written in a fixed order. */

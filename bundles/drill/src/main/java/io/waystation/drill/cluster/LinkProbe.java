@@ -8,8 +8,8 @@ import io.waystation.apiclient.ApiException;
 /** Checks the disaster recovery (DR) link between two local sites through the HTTP API. */
 record LinkProbe(ClusterFile cluster) {
     /**
-     * Returns the reason why a broker group is not being mirrored to the other site, or an empty
-     * string if all groups are.
+     * Returns the reason why a broker group is not being mirrored in its configured mode, or an
+     * empty string if all groups are.
      */
     String problem() {
         try (ApiClient api = cluster.nodes().getFirst().api(cluster.plan())) {
@@ -20,6 +20,14 @@ record LinkProbe(ClusterFile cluster) {
                 if (!state.equals("mirroring") || !detail.isEmpty()) {
                     return "the link of %s is %s. %s"
                             .formatted(link.path("group").asText(), state, detail);
+                }
+                JsonNode protection = link.path("protection");
+                if (protection.path("mode").asText().equals("sync")
+                        && !protection.path("modeInForce").asText().equals("sync")) {
+                    return "the link of %s is not synchronous yet. %s"
+                            .formatted(
+                                    link.path("group").asText(),
+                                    protection.path("detail").asText());
                 }
             }
             return links.size() < cluster.plan().groups() ? "not all groups are linked yet" : "";

@@ -1,9 +1,12 @@
 package io.waystation.drill.cluster;
 
+import io.waystation.spi.site.SiteConfiguration;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -22,6 +25,8 @@ record LinkedSettings(ClusterFile cluster) {
         if (node.isWitness()) {
             settings.put("dr.site", "witness");
             settings.put("node.roles", "nameserver");
+            Optional.ofNullable(plan.settings().get(SiteConfiguration.LEASE_MS))
+                    .ifPresent(leaseMs -> settings.put(SiteConfiguration.LEASE_MS, leaseMs));
             return inSite(node, new ClusterPlan(1, 1, ClusterPlan.SINGLE, settings));
         }
         settings.put("dr.site", node.site());

@@ -144,8 +144,13 @@ public final class LocalCluster implements AutoCloseable {
      * Call this method before the nodes first start.
      */
     public SiteControl sites() {
+        return sites(SiteControl.LATENCY);
+    }
+
+    /** Like {@link #sites()}; the first call sets the delay between the sites in each direction. */
+    public SiteControl sites(Duration latency) {
         if (sites == null) {
-            sites = new SiteControl(file);
+            sites = new SiteControl(file, latency);
         }
         return sites;
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +16,15 @@ import java.util.function.BiConsumer;
  * them. Not thread-safe.
  */
 public final class SiteControl implements AutoCloseable {
+    /** The default delay between the sites, in each direction. */
+    public static final Duration LATENCY = Duration.ofMillis(50);
+
     private final ClusterFile cluster;
     private final SiteRelays relays;
 
-    SiteControl(ClusterFile cluster) {
+    SiteControl(ClusterFile cluster, Duration latency) {
         this.cluster = cluster;
-        this.relays = new SiteRelays(cluster);
+        this.relays = new SiteRelays(cluster, latency);
     }
 
     /** Returns the name of the other site. */

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
  * network. Not thread-safe.
  */
 final class SiteRelays implements AutoCloseable {
-    private static final Duration LATENCY = Duration.ofMillis(50);
-
     private final Map<Route, TcpRelay> relays = new HashMap<>();
+    private final Duration latency;
 
     private record Route(String fromSite, String toSite, int port) {}
 
     /** Rewrites the nodes' settings to use the relays. The nodes must not have been started yet. */
-    SiteRelays(ClusterFile cluster) {
+    SiteRelays(ClusterFile cluster, Duration latency) {
+        this.latency = latency;
         try {
             for (ClusterNode initiator : cluster.nodes()) {
                 Path file = initiator.home().resolve("etc/waystation.properties");
@@ -49,7 +49,7 @@ final class SiteRelays implements AutoCloseable {
     private TcpRelay relay(Route route) throws IOException {
         TcpRelay relay = relays.get(route);
         if (relay == null) {
-            relay = new TcpRelay(route.port, LATENCY);
+            relay = new TcpRelay(route.port, latency);
             relays.put(route, relay);
         }
         return relay;

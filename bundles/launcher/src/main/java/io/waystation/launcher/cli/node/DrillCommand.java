@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -117,6 +116,8 @@ public final class DrillCommand extends LocalClusterCommand.BaseCommand {
     @Option(names = "--keep", description = "Leaves the nodes running after the drill.")
     private boolean keep;
 
+    @Mixin private LinkModeOptions link = new LinkModeOptions();
+
     @Mixin private SettingOptions settings = new SettingOptions();
 
     @Override
@@ -131,6 +132,10 @@ public final class DrillCommand extends LocalClusterCommand.BaseCommand {
                         || !selectedFaults().stream().allMatch(Fault::isSiteFault))) {
             throw new IllegalArgumentException(
                     "Site faults cannot be combined with other faults, --keep or --apart");
+        }
+        if (link.isGiven() && !hasSites()) {
+            throw new IllegalArgumentException(
+                    "The --dr options need site faults, such as --faults site-kill");
         }
         Path program = Installation.find().script();
         return usesNamespaces
@@ -147,7 +152,7 @@ public final class DrillCommand extends LocalClusterCommand.BaseCommand {
     }
 
     private Map<String, String> nodeSettings() {
-        Map<String, String> all = new HashMap<>(settings.overrides());
+        Map<String, String> all = link.addTo(settings.overrides());
         if (selectedFaults().contains(Fault.KILL_ZONE)) {
             // The raft strategy needs replicas in three zones, because a witness node, which stores
             // no messages, has no vote in a Raft group.

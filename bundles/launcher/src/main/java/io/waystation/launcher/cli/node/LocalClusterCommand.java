@@ -168,6 +168,8 @@ public final class LocalClusterCommand extends CommandGroup {
                 description = "Adds the witness w to two sites, for automatic failover.")
         private boolean hasWitness;
 
+        @Mixin private LinkModeOptions link = new LinkModeOptions();
+
         @Mixin private SettingOptions settings = new SettingOptions();
 
         @Override
@@ -179,6 +181,7 @@ public final class LocalClusterCommand extends CommandGroup {
             if (nodes != null
                     || sites != null
                     || hasWitness
+                    || link.isGiven()
                     || groups != null
                     || strategy != null
                     || !settings.overrides().isEmpty()) {
@@ -199,7 +202,7 @@ public final class LocalClusterCommand extends CommandGroup {
                     count,
                     groupCount,
                     strategy == null ? defaultStrategy : strategy,
-                    settings.overrides(),
+                    link.addTo(settings.overrides()),
                     layout());
         }
 
@@ -210,6 +213,9 @@ public final class LocalClusterCommand extends CommandGroup {
             }
             if (count != 1 || hasWitness) {
                 throw new IllegalArgumentException("--sites must be 1 or 2, and 2 with --witness");
+            }
+            if (link.isGiven()) {
+                throw new IllegalArgumentException("The --dr options need --sites 2");
             }
             return SiteLayout.ONE;
         }
