@@ -28,6 +28,17 @@
     </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-jms</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>javax.jms</groupId>
+      <artifactId>javax.jms-api</artifactId>
+      <version>${javax.jms.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-store-lmdb</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -1,8 +1,11 @@
 package io.waystation.benchmark.dr;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.apiclient.ApiClient;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.SiteControl;
 import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.CommandLine;
@@ -33,17 +36,22 @@ final class Deployment implements AutoCloseable {
     private final String first;
 
     Deployment(SiteLayout layout) {
+        this(layout, Map.of(), SiteControl.LATENCY);
+    }
+
+    /** Creates the nodes with the given settings and delay in each direction between the sites. */
+    Deployment(SiteLayout layout, Map<String, String> settings, Duration latency) {
         cluster =
                 LocalCluster.create(
                         directory,
-                        new ClusterPlan(1, 1, ClusterPlan.SINGLE, Map.of(), layout),
+                        new ClusterPlan(1, 1, ClusterPlan.SINGLE, settings, layout),
                         Locations.installation().resolve("bin/waystation"),
                         System.err::println);
         first = cluster.plan().nodeNames().getFirst();
         if (layout != SiteLayout.ONE) {
             // Call heal() only for its side effect: it creates the TCP relays between the sites,
             // which must exist before the nodes start.
-            cluster.sites().heal();
+            cluster.sites(latency).heal();
         }
     }
 
@@ -99,6 +107,27 @@ final class Deployment implements AutoCloseable {
                             link ->
                                     link.path("state").asText().equals("mirroring")
                                             && link.path("lagBytes").asLong() < (1 << 20));
+        }
+    }
+
+    /** Waits until the mirror, if there is one, has caught up in its configured mode. */
+    void awaitCaughtUp() throws IOException {
+        if (cluster.plan().sites() != SiteLayout.ONE) {
+            awaitMirroring();
+            cluster.start(TIMEOUT);
+        }
+    }
+
+    /** Fails if the link is configured as synchronous, but is not so at the moment. */
+    void requireConfiguredMode() throws IOException {
+        if (cluster.plan().synchronousGroups().isEmpty()) {
+            return;
+        }
+        try (ApiClient api = api(first)) {
+            JsonNode link = api.get("/dr").get(0);
+            if (!link.at("/protection/modeInForce").asText().equals("sync")) {
+                throw new IllegalStateException("The link is not synchronous: " + link);
+            }
         }
     }
 

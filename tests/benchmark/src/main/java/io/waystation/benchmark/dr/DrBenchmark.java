@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,8 +27,9 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Measures the DR link, behind 50 ms of latency each way, and a backup on 127.0.0.1."
-                        + " Prints a Markdown table. Nothing else should run on the machine.")
+                "Measures a sync link with 10 ms of round trip, an async link with 100 ms, and a"
+                    + " backup, on 127.0.0.1. Prints a Markdown table. Nothing else should run on"
+                    + " the machine.")
 final class DrBenchmark implements Callable<Integer> {
     private static final int PACED_IN_FLIGHT = 4_096;
     private static final int BACKUP_IN_FLIGHT = 16;
@@ -46,6 +48,17 @@ final class DrBenchmark implements Callable<Integer> {
             defaultValue = "20",
             description = "MB of message bodies per second.")
     private int megabytes;
+
+    @Option(
+            names = "--part",
+            defaultValue = "all",
+            description = "sync, async (with the backup) or all.")
+    private String part = "";
+
+    @Option(
+            names = "--short",
+            description = "Same as --part sync --warm-up 10 --seconds 4: about two minutes.")
+    private boolean isShort;
 
     private record Cost(double cpuMicrosPerMessage, double perSecond) {}
 
@@ -68,6 +81,15 @@ final class DrBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (isShort) {
+            part = "sync";
+            warmUpSeconds = 10;
+            seconds = 4;
+        }
+        if (!List.of("sync", "async", "all").contains(part)) {
+            System.err.println("--part must be sync, async or all");
+            return 2;
+        }
         if (seconds < 1 || warmUpSeconds < 0 || megabytes < 1 || megabytes > 1_000) {
             System.err.println(
                     "--seconds must be positive, --warm-up not negative, and --megabytes 1 to"
@@ -75,6 +97,17 @@ final class DrBenchmark implements Callable<Integer> {
             return 2;
         }
         System.out.println("| Measurement | Result | Target |\n|---|---|---|");
+        if (!part.equals("async")) {
+            new SyncComparison(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds))
+                    .run();
+        }
+        if (!part.equals("sync")) {
+            asyncLinkAndBackup();
+        }
+        return 0;
+    }
+
+    private void asyncLinkAndBackup() throws IOException, InterruptedException {
         Cost unlinked;
         try (Deployment node = new Deployment(SiteLayout.ONE)) {
             node.start();
@@ -90,7 +123,6 @@ final class DrBenchmark implements Callable<Integer> {
             memory(sites);
             outages(sites);
         }
-        return 0;
     }
 
     private Senders paced(Deployment target) {

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
+import javax.jms.JMSRuntimeException;
+
 /**
  * Measures outages by sending a message every 20 ms and recording the longest time between two
  * acknowledgements. Thread-safe.
@@ -41,7 +43,7 @@ final class OutageProbe implements AutoCloseable {
     private static boolean succeeds(BooleanSupplier send) {
         try {
             return send.getAsBoolean();
-        } catch (WaystationException | ClientFailure e) {
+        } catch (WaystationException | ClientFailure | JMSRuntimeException e) {
             return false;
         }
     }
