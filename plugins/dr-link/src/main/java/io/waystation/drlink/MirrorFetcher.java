@@ -34,6 +34,9 @@ final class MirrorFetcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
 
+    /** The silence after which a stream is replaced, which is five missed heartbeats. */
+    private static final int SILENCE_MS = 500;
+
     private final LinkContext context;
 
     /**
@@ -108,8 +111,7 @@ final class MirrorFetcher {
             return new RecordReceiver(
                     context.group(),
                     own.epoch(),
-                    source.remote().client(),
-                    bandwidth,
+                    new RecordReceiver.Primary(source.remote().client(), bandwidth, SILENCE_MS),
                     appender,
                     () -> context.workers().pause(0) && isUnchanged(own, source));
         }

@@ -22,11 +22,8 @@ public record RecordStream(LinkStream connection) implements AutoCloseable {
     /** The first read may come from a cold disk, over a link of unknown latency. */
     private static final int START_TIMEOUT_MS = 15_000;
 
-    /** The silence after which the mirror reconnects. */
-    private static final int READ_TIMEOUT_MS = 500;
-
     /** The silence after which the primary releases the connection. */
-    private static final int FEEDBACK_TIMEOUT_MS = 5_000;
+    private static final int FEEDBACK_TIMEOUT_MS = 15_000;
 
     /**
      * The mirror's progress and flow control.
@@ -85,9 +82,9 @@ public record RecordStream(LinkStream connection) implements AutoCloseable {
         connection.send(out -> LinkCodec.putRead(out, read));
     }
 
-    /** Receives the primary's next read. */
-    public LogSource.Read receiveRead(Bandwidth bandwidth) {
-        return charged(connection.receive(READ_TIMEOUT_MS), bandwidth);
+    /** Receives the primary's next read, and fails if no data arrives for the given time. */
+    public LogSource.Read receiveRead(Bandwidth bandwidth, int silenceMs) {
+        return charged(connection.receive(silenceMs), bandwidth);
     }
 
     /** Sends the mirror's progress to the primary. */

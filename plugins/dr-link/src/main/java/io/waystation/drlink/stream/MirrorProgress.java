@@ -1,17 +1,19 @@
 package io.waystation.drlink.stream;
 
+import io.waystation.drlink.protocol.RecordStream;
 import io.waystation.spi.site.SiteEpoch;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** The latest confirmation that one replica has received from the mirror site. Thread-safe. */
 public final class MirrorProgress {
-    private @Nullable Confirmation latest;
+    private static final long PRECEDENCE_NS =
+            TimeUnit.MILLISECONDS.toNanos(3 * RecordStream.HEARTBEAT_MS);
 
-    /** The stream that delivered {@link #latest}, or null once that stream has ended. */
-    private @Nullable Object origin;
+    private @Nullable Confirmation latest;
 
     /**
      * Returns the latest confirmation, or empty if there has been none in the given epoch. It
@@ -24,21 +26,14 @@ public final class MirrorProgress {
 
     /**
      * Records a confirmation. A deposed master of the mirror site can stay connected for a moment,
-     * so the stream that is furthest ahead takes precedence.
+     * so a shorter log counts only once the longer one is no longer being confirmed.
      */
-    synchronized void update(Object stream, Confirmation received) {
+    synchronized void update(Confirmation received) {
         if (latest == null
-                || origin == null
                 || !latest.epoch().equals(received.epoch())
-                || received.point().position() >= latest.point().position()) {
+                || received.point().position() >= latest.point().position()
+                || received.receivedNs() - latest.receivedNs() > PRECEDENCE_NS) {
             latest = received;
-            origin = stream;
-        }
-    }
-
-    synchronized void ended(Object stream) {
-        if (stream.equals(origin)) {
-            origin = null;
         }
     }
 }

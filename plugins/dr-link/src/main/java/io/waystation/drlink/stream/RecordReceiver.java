@@ -30,7 +30,7 @@ public final class RecordReceiver implements RecordFeed {
             TimeUnit.MILLISECONDS.toNanos(RecordStream.HEARTBEAT_MS);
 
     private final SiteGroup group;
-    private final LinkClient primary;
+    private final Primary primary;
     private final Bandwidth bandwidth;
     private final MirrorAppender appender;
     private final BooleanSupplier isCurrent;
@@ -39,6 +39,13 @@ public final class RecordReceiver implements RecordFeed {
     private final CountDownLatch startEnded = new CountDownLatch(1);
     private boolean isStarted;
     private volatile boolean isClosed;
+
+    /**
+     * The connection settings for the primary's master.
+     *
+     * @param silenceMs the time without data after which a started stream ends
+     */
+    public record Primary(LinkClient client, Bandwidth bandwidth, int silenceMs) {}
 
     /**
      * Prepares a stream, which the first call to {@link #next} connects.
@@ -51,16 +58,15 @@ public final class RecordReceiver implements RecordFeed {
     public RecordReceiver(
             SiteGroup group,
             SiteEpoch epoch,
-            LinkClient primary,
-            Bandwidth bandwidth,
+            Primary primary,
             MirrorAppender appender,
             BooleanSupplier isCurrent) {
         this.group = group;
         this.primary = primary;
-        this.bandwidth = bandwidth;
+        this.bandwidth = primary.bandwidth;
         this.appender = appender;
         this.isCurrent = isCurrent;
-        stream = new RecordStream(primary.newStream());
+        stream = new RecordStream(primary.client.newStream());
         LogPoint start = appender.received();
         request =
                 new RecordStream.Request(
@@ -72,9 +78,10 @@ public final class RecordReceiver implements RecordFeed {
     @Override
     public Optional<LogSource.Read> next() {
         try {
-            return Optional.of(isStarted ? stream.receiveRead(bandwidth) : start());
+            return Optional.of(
+                    isStarted ? stream.receiveRead(bandwidth, primary.silenceMs) : start());
         } catch (WaystationException e) {
-            // A stream that breaks is no problem of the link yet: the next one may work.
+            // Report a failure only if a new stream cannot be started either.
             if (isClosed || (isStarted && e.category() == Category.RETRY)) {
                 LOG.debug("Stopped receiving the records of group {}", group.name(), e);
                 return Optional.empty();
@@ -85,7 +92,7 @@ public final class RecordReceiver implements RecordFeed {
 
     private LogSource.Read start() {
         Thread.ofPlatform().daemon().name("dr-feedback-" + group.name()).start(this::supervise);
-        LogSource.Read first = stream.start(primary, group.name(), request, bandwidth);
+        LogSource.Read first = stream.start(primary.client, group.name(), request, bandwidth);
         isStarted = true;
         if (first.match() == LogSource.Match.PREFIX) {
             startEnded.countDown();

@@ -121,8 +121,6 @@ public final class RecordSender {
             if (e.category() != Category.RETRY) {
                 LOG.warn("DR link of group {}: {}", group.name(), e.getMessage());
             }
-        } finally {
-            progress.ended(this);
         }
     }
 
@@ -131,7 +129,7 @@ public final class RecordSender {
         // A mirror in another epoch reconnects when it has applied the record that starts this one.
         if (request.isIn(own.epoch())) {
             authority.confirm(own.epoch().number(), committed);
-            progress.update(this, new Confirmation(own.epoch(), committed, System.nanoTime()));
+            progress.update(new Confirmation(own.epoch(), committed, System.nanoTime()));
         }
     }
 

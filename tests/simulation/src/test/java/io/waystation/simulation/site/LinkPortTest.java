@@ -21,6 +21,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +88,64 @@ class LinkPortTest {
                 assertTrue(response.wireBytes() < 2 << 20, "compressed to " + response.wireBytes());
             }
         }
+    }
+
+    @Test
+    void closesAConnectionWhoseHandshakeNeverEnds(@TempDir Path directory) throws Exception {
+        InetSocketAddress address = newAddress();
+        try (LinkServer server =
+                        new LinkServer(
+                                address,
+                                load(SharedLinkKey.create(directory)),
+                                (_, _) -> {},
+                                new LinkServer.Limits(8, 500, TIMEOUT_MS));
+                Socket slow = new Socket(address.getAddress(), address.getPort())) {
+            // The header of a TLS record of 16 KiB, whose bytes then follow one at a time.
+            slow.getOutputStream().write(new byte[] {22, 3, 3, 64, 0});
+            slow.setSoTimeout(100);
+            boolean isOpen = true;
+            for (int sent = 0; isOpen && sent < 300; sent++) {
+                isOpen = staysOpenAfterAByte(slow);
+            }
+            assertFalse(isOpen);
+        }
+    }
+
+    private static boolean staysOpenAfterAByte(Socket socket) throws IOException {
+        try {
+            socket.getOutputStream().write(1);
+            return socket.getInputStream().read() >= 0;
+        } catch (SocketTimeoutException e) {
+            return true;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    @Test
+    void unauthenticatedConnectionsGiveWayToANode(@TempDir Path directory) throws Exception {
+        LinkKeys keys = load(SharedLinkKey.create(directory));
+        InetSocketAddress address = newAddress();
+        try (LinkServer server =
+                        new LinkServer(
+                                address,
+                                keys,
+                                (in, out) -> out.text(in.text()),
+                                new LinkServer.Limits(1, TIMEOUT_MS, TIMEOUT_MS));
+                Socket silent = new Socket(address.getAddress(), address.getPort());
+                LinkClient first = new LinkClient(address, keys);
+                LinkClient second = new LinkClient(address, keys)) {
+            assertEquals("hello", first.call(out -> out.text("hello"), TIMEOUT_MS).text());
+            assertEquals(-1, silent.getInputStream().read());
+            assertThrows(
+                    WaystationException.class,
+                    () -> second.call(out -> out.text("full"), TIMEOUT_MS));
+            assertEquals("again", first.call(out -> out.text("again"), TIMEOUT_MS).text());
+        }
+    }
+
+    private static InetSocketAddress newAddress() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.allocate(1));
     }
 
     private static void assertFails(
