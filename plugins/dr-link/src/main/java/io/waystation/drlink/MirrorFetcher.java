@@ -12,6 +12,7 @@ import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.SiteAuthority;
 import io.waystation.spi.site.SiteEpoch;
+import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
@@ -71,7 +72,11 @@ final class MirrorFetcher {
         if (own == null || source == null || !shouldFollow(own, source)) {
             return;
         }
-        checkCompatible(own, source.status());
+        checkFeatureLevel(own, source.status());
+        if (isUnrelated(own, source.status())) {
+            replaceIfUnused(own, source);
+            return;
+        }
         LogPoint after = own.committed();
         if (own.role() == SiteRole.FENCED
                 && after.position() > 0
@@ -202,14 +207,30 @@ final class MirrorFetcher {
                 own.featureLevel());
     }
 
-    private void checkCompatible(SiteStatus own, SiteStatus source) {
-        checkFeatureLevel(own, source);
+    private static boolean isUnrelated(SiteStatus own, SiteStatus source) {
+        return own.committed().position() > 0
+                && (!own.epoch().isLinked() || own.epoch().logId() != source.epoch().logId());
+    }
+
+    /**
+     * Has an unrelated log seeded if it never held a message. Its store is quarantined if users
+     * have defined anything in it.
+     */
+    private void replaceIfUnused(SiteStatus own, ReplicaView source) {
+        SiteGroup.Content content = context.group().content();
         Check.input(
-                own.committed().position() == 0
-                        || (own.epoch().isLinked()
-                                && own.epoch().logId() == source.epoch().logId()),
+                content != SiteGroup.Content.MESSAGES
+                        && own.role() == SiteRole.MIRROR
+                        && source.isPrimary(),
                 "The sites hold unrelated logs. Check dr.nodes, or replace the mirror with %s",
                 reseedCommand());
+        // If a write is still in flight, seeding finds it and quarantines it.
+        long divergence = content == SiteGroup.Content.NONE ? 0 : ForkSearch.UNKNOWN;
+        Workers.await(context.group().authority().invalidate(source.status().epoch(), divergence));
+        LOG.info(
+                "Group {} never held a message at this site, and will be seeded from site {}",
+                context.name(),
+                source.node().site());
     }
 
     private void recover(SiteStatus own, ReplicaView source, LogSource.Match match) {

@@ -14,6 +14,7 @@ import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.ReplicaEra;
 import io.waystation.spi.replication.AdoptedLog;
 import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
 
@@ -82,6 +83,9 @@ final class HostedSeed implements MirrorSeed {
      */
     private boolean quarantineTail(OpenReplica replica) {
         requireReplaceable(replica);
+        if (new LogContent(replica.store(), replica.view()).classify() == SiteGroup.Content.NONE) {
+            return true;
+        }
         try {
             quarantine.keepWithContext(
                     replica.role().status().term(),

@@ -105,6 +105,12 @@ public final class HostedSite implements SiteGroup {
     }
 
     @Override
+    public Content content() {
+        return access.withStore(
+                replica -> new LogContent(replica.store(), replica.view()).classify());
+    }
+
+    @Override
     public LogSource source() {
         return source;
     }

@@ -15,6 +15,16 @@ import java.util.Optional;
  */
 @ProviderType
 public interface SiteGroup {
+    /** What users have stored in a replica. */
+    enum Content {
+        /** Nothing. The log has at most the broker's own records. */
+        NONE,
+        /** Topics, consumer groups or JMS destinations, but never a message. */
+        DEFINITIONS,
+        /** Messages of any kind, now or in the past. */
+        MESSAGES
+    }
+
     /** Returns the name of the group, which is the same at both sites. */
     GroupName name();
 
@@ -36,6 +46,15 @@ public interface SiteGroup {
      */
     default boolean requiresLease() {
         return true;
+    }
+
+    /**
+     * Returns what users have stored in this replica. A mirror without {@link Content#MESSAGES}
+     * replaces an unrelated log by itself. Reads from disk, and fails with {@code RETRY} while the
+     * replica is closed.
+     */
+    default Content content() {
+        return Content.MESSAGES;
     }
 
     /** Returns read access to the committed log. */

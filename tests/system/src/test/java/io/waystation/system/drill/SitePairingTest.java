@@ -58,11 +58,8 @@ final class SitePairingTest {
                             .contains("west"));
             west.cluster().restart(NODE, ThreeNodes.LIMIT);
             east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            // Accept any of these link states. In each of them, both sites have a master and the
-            // link is connected.
-            awaitLink(east, "unlinked", "blocked", "mirroring");
+            awaitLink(east, "mirroring");
             east.run(NODE, "topic", "create", TOPIC);
-            east.run(NODE, "dr", "reseed", "--site=west", "--group=g1", "--yes");
             awaitLink(east, "mirroring");
             east.run(NODE, "dr", "switchover", "--to=west", "--yes");
 
