@@ -2,6 +2,7 @@ package io.waystation.launcher.home;
 
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.access.ClientAccess;
+import io.waystation.spi.site.SiteConfigurations;
 
 import java.io.IOException;
 import java.nio.file.AccessMode;
@@ -64,6 +65,11 @@ public record Home(Path root) {
         return (Files.isWritable(etc()) ? etc() : root).resolve(MEMBERSHIP_FILE);
     }
 
+    /** Returns the second copy of the site configuration, which is kept outside {@code data}. */
+    public Path siteConfiguration() {
+        return membership().resolveSibling(SiteConfigurations.FILE);
+    }
+
     /**
      * Returns the file with the client credentials that CLI commands use when run as the node's OS
      * user. The file does not exist until a client user has been created.
@@ -101,6 +107,7 @@ public record Home(Path root) {
                     Path target = etc().resolve(source.getFileName());
                     if (!Files.exists(target)
                             && !target.endsWith(MEMBERSHIP_FILE)
+                            && !target.endsWith(SiteConfigurations.FILE)
                             && !target.endsWith(ClientAccess.MARKER)) {
                         Files.copy(source, target);
                     }

@@ -84,6 +84,7 @@ public record NodeReset(Home home) {
         DurableFiles.replace(home.data().resolve(isNewCluster ? NEW_NODE : REJOINING), note);
         DurableFiles.delete(home.data().resolve(isNewCluster ? REJOINING : NEW_NODE));
         DurableFiles.delete(home.membership());
+        DurableFiles.delete(home.siteConfiguration());
         for (Move move : plan()) {
             Directories.create(move.target().resolve("..").normalize());
             DurableFiles.move(move.source(), move.target());

@@ -17,7 +17,12 @@ class HomeTest {
             throws IOException {
         Installation installation = new Installation(directory.resolve("installation"));
         Files.createDirectories(installation.etc());
-        for (String file : List.of("logback.xml", "cluster.membership", "access-control.enabled")) {
+        for (String file :
+                List.of(
+                        "logback.xml",
+                        "cluster.membership",
+                        "access-control.enabled",
+                        "site-configuration")) {
             Files.createFile(installation.etc().resolve(file));
         }
         Home home = new Home(directory.resolve("home"));

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  */
 @ProviderType
 public interface SiteConfigurations {
+    /** The name of a node's copy, in its data directory and beside its membership record. */
+    String FILE = "site-configuration";
+
     /**
      * What a node has applied.
      *

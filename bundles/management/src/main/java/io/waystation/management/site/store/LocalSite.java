@@ -105,10 +105,13 @@ final class LocalSite {
 
     /** Returns the revision that would store the given configuration. */
     synchronized SiteRevision next(SiteConfiguration configuration) {
-        // What a witness stores must never replace the configuration of its own cluster.
-        boolean isWitness = configuration.isWitness() || site().isWitness();
-        return latest().next(configuration, clock.millis(), isWitness ? "" : clusterId())
-                .withinLimit();
+        SiteRevision latest = latest();
+        if (configuration.isWitness() || latest.configuration().isWitness()) {
+            // What a witness stores must never replace the configuration of its own cluster.
+            latest = new SiteRevision(latest.configuration(), latest.changedMs(), "", Set.of());
+            return latest.next(configuration, clock.millis(), "").withinLimit();
+        }
+        return latest.next(configuration, clock.millis(), clusterId()).withinLimit();
     }
 
     private String clusterId() {
@@ -142,6 +145,8 @@ final class LocalSite {
         SiteRevision own = known.shared();
         if (stored != null && (own == null || !own.supersedes(stored))) {
             known = known.with(stored);
+        } else if (own == null) {
+            known = known.withoutPending(known.pending());
         }
         if (!known.equals(copy)) {
             update(known);
@@ -240,9 +245,21 @@ final class LocalSite {
                 .filter(problem -> !state.problems.contains(problem))
                 .forEach(problem -> LOG.error("{}", problem));
         if (!inForce.equals(state.inForce) && !inForce.equals(SiteConfiguration.NONE)) {
-            LOG.info("Site configuration {}: {}", inForce.revision(), inForce.settings());
+            log(inForce);
         }
         state = new State(inForce, durableRevision, problems);
+    }
+
+    private synchronized void log(SiteConfiguration inForce) {
+        if (!inForce.isKnown()) {
+            return;
+        }
+        LOG.info("Site configuration, revision {}: {}", inForce.revision(), inForce.settings());
+        Set<String> outdated = SiteFiles.difference(files, inForce);
+        outdated.retainAll(SiteFiles.summary(files).keySet());
+        if (!outdated.isEmpty()) {
+            LOG.info("The site configuration overrides {} in the settings file", outdated);
+        }
     }
 
     private synchronized String damage() {

@@ -23,7 +23,7 @@ record SiteCopy(
     /** Compares the files with what they said last. Files that are new to a node change nothing. */
     SiteCopy afterReading(SiteConfiguration files) {
         Map<String, String> now = SiteFiles.summary(files);
-        if (seen == null || shared == null) {
+        if (seen == null) {
             return new SiteCopy(shared, now, Set.of());
         }
         String lastKeys = seen.get(SiteFiles.KEY_STORE);
@@ -32,7 +32,8 @@ record SiteCopy(
             now.putIfAbsent(SiteFiles.KEY_STORE, lastKeys);
         }
         Set<String> changed = SiteFiles.difference(seen, now);
-        if (changed.contains(SiteConfiguration.NODES) && !shared.configuration().isPaired()) {
+        if (changed.contains(SiteConfiguration.NODES)
+                && (shared == null || !shared.configuration().isPaired())) {
             // The files pair the site again, so their unchanged values are meant too.
             changed.addAll(now.keySet());
         }

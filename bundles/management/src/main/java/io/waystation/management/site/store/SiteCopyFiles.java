@@ -6,6 +6,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +40,12 @@ public final class SiteCopyFiles {
     private @Nullable SiteCopy stored;
 
     SiteCopyFiles(Path data) {
-        inData = data.resolve("site-configuration");
-        inEtc = data.resolveSibling("etc").resolve("site-configuration");
+        inData = data.resolve(SiteConfigurations.FILE);
+        Path etc = data.resolveSibling("etc");
+        inEtc =
+                Files.isWritable(etc)
+                        ? etc.resolve(SiteConfigurations.FILE)
+                        : etc.resolveSibling(SiteConfigurations.FILE);
     }
 
     /**
@@ -87,7 +92,7 @@ public final class SiteCopyFiles {
 
     /**
      * Stores the copy, unless this instance has already done so. Only a failure in the data
-     * directory is thrown, because {@code etc} may be read-only.
+     * directory is thrown.
      *
      * @throws ManagementException FAILED if it cannot be written
      */

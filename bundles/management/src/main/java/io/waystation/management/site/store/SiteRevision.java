@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * @param changedMs when it was last changed, and always later than the previous change; 0 if it is
  *     still what the settings files said. Revisions cannot order two copies, because a controller
  *     that has lost data counts again from a lower one
- * @param clusterId the cluster that stored it, or empty
+ * @param clusterId the cluster that stored the first revision, or empty
  * @param fromFiles the {@link SiteFiles#PER_NODE} entries that nobody has changed since the
  *     settings files became the first revision
  */
@@ -54,22 +54,30 @@ public record SiteRevision(
         return new SiteRevision(
                 next.withRevision(Math.max(0, configuration.revision()) + 1),
                 Math.max(nowMs, changedMs + 1),
-                cluster,
+                clusterId.isEmpty() ? cluster : clusterId,
                 next.sites().keySet().equals(configuration.sites().keySet())
                         ? unchanged
                         : Set.of());
     }
 
-    /** Returns whether this is a later change of the same cluster. */
+    /** Returns whether this is a later change of the same site. */
     boolean supersedes(SiteRevision other) {
-        return clusterId.equals(other.clusterId) && changedMs > other.changedMs;
+        // A restored cluster has a new id, under which a new node may have stored its files.
+        boolean isSameSite =
+                clusterId.equals(other.clusterId)
+                        || (other.changedMs == 0
+                                && configuration.site().equals(other.configuration.site()));
+        return isSameSite && changedMs > other.changedMs;
     }
 
     /** Returns this configuration as it is written back to a controller that has lost it. */
     SiteRevision restoredOver(long storedRevision, String cluster) {
         long revision = Math.max(configuration.revision(), storedRevision + 1);
         return new SiteRevision(
-                configuration.withRevision(revision), changedMs, cluster, fromFiles);
+                configuration.withRevision(revision),
+                changedMs,
+                clusterId.isEmpty() ? cluster : clusterId,
+                fromFiles);
     }
 
     /** Returns the revision in the controller's key-value store, if it has one. */
