@@ -47,7 +47,8 @@ final class Remedies {
                     "Republish or export an entry, then run 'waystation quarantine remove ID'.";
             case "DR_NO_PRIMARY" ->
                     "If the primary site is lost, run 'waystation dr failover --to SITE'.";
-            case "DR_CONFIGURATION" -> "Remove the cause on that node. It retries by itself.";
+            case "DR_CONFIGURATION" ->
+                    "Correct the cause on that node, and see 'waystation dr status'.";
             case "DR_SPLIT_BRAIN" ->
                     "Move one site's copy to its quarantine with 'waystation dr reseed --site SITE --group %s'."
                             .formatted(group);

@@ -60,10 +60,12 @@ public final class SiteFence {
             waitUntilNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(next.startupWaitMs());
             isWaitingForPeer = true;
         }
+        boolean losesPeer = setup.hasPeer() && !next.hasPeer();
         setup = next;
-        if (!next.hasPeer()) {
+        if (losesPeer) {
             isWaitingForPeer = false;
             peerFeatureLevel = 0;
+            permit = new SiteAuthority.Permit(-1, 0, 0);
         }
     }
 

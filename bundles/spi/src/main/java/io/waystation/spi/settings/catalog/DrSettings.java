@@ -29,7 +29,9 @@ final class DrSettings {
                             "",
                             "Name of this node's site for disaster recovery, or 'witness' on the"
                                 + " witness. It is stored in the log of each linked group and must"
-                                + " never change."),
+                                + " never change. The dr.* settings except dr.port belong to the"
+                                + " site and change at run time with 'waystation dr set'; a value"
+                                + " in the settings file applies only when it is changed."),
                     Setting.node(
                             "dr.nodes",
                             new Nodes(),
@@ -98,8 +100,8 @@ final class DrSettings {
                             "dr.port",
                             new Port(),
                             10900,
-                            "Port of the link between sites. It is opened only with dr.nodes, or on"
-                                    + " the witness."),
+                            "Port of the link between sites. It is opened only at a paired site,"
+                                    + " and on the witness."),
                     Setting.node(
                             "dr.tls.keystore",
                             new FilePath(),
