@@ -11,9 +11,10 @@
  * broker.
  *
  * <ul>
- *   <li><b>Mirroring.</b> The mirror's master fetches committed records from the primary's master
- *       and proposes them unchanged to its own group. Each fetch identifies the mirror's last
- *       record by position and checksum, so the primary detects divergence.
+ *   <li><b>Mirroring.</b> The primary's master streams committed records to the mirror's master,
+ *       which proposes them unchanged to its own group and confirms each commit; see {@link
+ *       io.waystation.drlink.stream}. Each stream begins with the position and checksum of the
+ *       mirror's last record, so the primary detects divergence.
  *   <li><b>Seeding.</b> A mirror that cannot resume from its log marks the log as stale. One
  *       replica downloads a snapshot and the others copy it. No replica replaces its old data
  *       before all have staged the same snapshot.
@@ -51,9 +52,10 @@
  * <p>Each replica has a control thread for roles and leases and a transfer thread for records and
  * snapshots, so that a slow transfer never delays a lease. Each polled node and each inbound
  * connection has its own thread, and a few node-wide threads track replicas, isolation and
- * settings. All use blocking I/O. Worker threads are never interrupted, because an interrupt would
- * close the store's file channels. {@link io.waystation.drlink.DrLink} is thread-safe, and runs
- * operator requests on the caller's thread.
+ * settings. A stream has one more thread at each end for confirmations. All use blocking I/O.
+ * Worker threads are never interrupted, because an interrupt would close the store's file channels.
+ * {@link io.waystation.drlink.DrLink} is thread-safe, and runs operator requests on the caller's
+ * thread.
  */
 @NullMarked
 package io.waystation.drlink;
