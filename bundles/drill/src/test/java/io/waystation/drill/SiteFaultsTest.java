@@ -28,6 +28,9 @@ final class SiteFaultsTest {
         assertEquals(quarantined, SiteFaults.permittedLosses(quarantined, plan(Map.of())));
         assertEquals(
                 Set.of(), SiteFaults.permittedLosses(quarantined, plan(Map.of("dr.mode", "sync"))));
+        assertEquals(
+                Set.of(),
+                SiteFaults.permittedLosses(quarantined, plan(Map.of("dr.groupModes", "g1@sync"))));
     }
 
     private static ClusterPlan plan(Map<String, String> settings) {

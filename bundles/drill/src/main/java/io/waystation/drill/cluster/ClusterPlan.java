@@ -1,9 +1,7 @@
 package io.waystation.drill.cluster;
 
-import io.waystation.spi.GroupName;
-import io.waystation.spi.site.SiteConfiguration;
-
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -140,24 +138,27 @@ public record ClusterPlan(
         if (sites == SiteLayout.ONE) {
             return Set.of();
         }
-        SiteConfiguration link = link();
         return placement().stream()
                 .map(Group::name)
-                .filter(group -> link.mode(new GroupName(group)) == SiteConfiguration.Mode.SYNC)
+                .filter(group -> valueFor(group, "dr.mode", "dr.groupModes").equals("sync"))
                 .collect(Collectors.toSet());
     }
 
     /** Returns whether any group refuses writes while its mirror site is lost. */
     public boolean refusesWithoutMirror() {
         return synchronousGroups().stream()
-                .map(group -> link().mirrorLoss(new GroupName(group)))
-                .anyMatch(SiteConfiguration.MirrorLoss.REFUSE::equals);
+                .map(group -> valueFor(group, "dr.mirrorLoss", "dr.groupMirrorLoss"))
+                .anyMatch("refuse"::equals);
     }
 
-    private SiteConfiguration link() {
-        Map<String, String> own = new TreeMap<>(settings);
-        own.keySet().retainAll(SiteConfiguration.KEYS);
-        return SiteConfiguration.NONE.with(own);
+    /** Returns a group's entry in a list of {@code group@value} overrides, or the general value. */
+    private String valueFor(String group, String key, String overridesKey) {
+        return Arrays.stream(settings.getOrDefault(overridesKey, "").split(",", -1))
+                .map(String::strip)
+                .filter(entry -> entry.startsWith(group + "@"))
+                .map(entry -> entry.substring(group.length() + 1))
+                .findFirst()
+                .orElse(settings.getOrDefault(key, "").strip());
     }
 
     /** Returns the settings sorted by key, so that they are written in a fixed order. */

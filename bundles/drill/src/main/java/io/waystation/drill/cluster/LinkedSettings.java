@@ -1,7 +1,5 @@
 package io.waystation.drill.cluster;
 
-import io.waystation.spi.site.SiteConfiguration;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +23,8 @@ record LinkedSettings(ClusterFile cluster) {
         if (node.isWitness()) {
             settings.put("dr.site", "witness");
             settings.put("node.roles", "nameserver");
-            Optional.ofNullable(plan.settings().get(SiteConfiguration.LEASE_MS))
-                    .ifPresent(leaseMs -> settings.put(SiteConfiguration.LEASE_MS, leaseMs));
+            Optional.ofNullable(plan.settings().get("dr.leaseMs"))
+                    .ifPresent(leaseMs -> settings.put("dr.leaseMs", leaseMs));
             return inSite(node, new ClusterPlan(1, 1, ClusterPlan.SINGLE, settings));
         }
         settings.put("dr.site", node.site());
