@@ -53,11 +53,17 @@ final class LocalSite {
      */
     record Proposal(SiteRevision revision, Set<String> changedKeys) {}
 
+    /**
+     * Loads this node's copy.
+     *
+     * @param isInitialVoter whether the settings let this node take part in creating a cluster
+     */
     LocalSite(
             SiteFiles source,
             SiteCopyFiles disk,
             ClusterFeatures features,
             boolean isStandalone,
+            boolean isInitialVoter,
             InstantSource clock) {
         this.source = source;
         this.disk = disk;
@@ -65,16 +71,26 @@ final class LocalSite {
         this.isStandalone = isStandalone;
         this.clock = clock;
         files = source.read();
-        copy = disk.read().orElse(mayHaveLostCopy() ? null : SiteCopy.EMPTY);
+        copy = disk.read().orElse(mustAskController(isInitialVoter) ? null : SiteCopy.EMPTY);
         poll();
     }
 
-    private synchronized boolean mayHaveLostCopy() {
+    /** Returns whether a node without a readable copy cannot rely on its settings file. */
+    private synchronized boolean mustAskController(boolean isInitialVoter) {
+        if (!disk.damage().isEmpty()) {
+            return true;
+        }
+        if (isStandalone || files.isWitness()) {
+            return false;
+        }
         // A new or emptied node is at level 1 until it has joined its cluster.
         boolean isJoining =
                 !features.isEnabled(FeatureLevel.V2) && !features.isUpgradedFromFirstRelease();
-        return !disk.damage().isEmpty()
-                || (!isStandalone && !files.isWitness() && (isChangeable() || isJoining));
+        // A new cluster serves clients at once. Should its node turn out to join a paired site, it
+        // has no site name until it hears from the controller, so it can write to no linked log.
+        boolean mayBeNewCluster =
+                isInitialVoter && !features.isRejoining() && files.site().isEmpty();
+        return isChangeable() || (isJoining && !mayBeNewCluster);
     }
 
     State state() {
@@ -148,9 +164,7 @@ final class LocalSite {
         } else if (own == null) {
             known = known.withoutPending(known.pending());
         }
-        if (!known.equals(copy)) {
-            update(known);
-        }
+        update(known);
         SiteRevision kept = known.shared();
         if (kept == null || kept.equals(stored) || !isChangeable()) {
             return proposal(stored);

@@ -98,12 +98,15 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
         this.controller = controller;
         hasBroker = list(settings, "node.roles").contains("broker");
         Path data = Path.of(String.valueOf(settings.get("data.folder")));
+        List<String> voters = list(settings, "controller.voters");
         local =
                 new LocalSite(
                         new SiteFiles(settings, data.resolveSibling(""), tls),
                         new SiteCopyFiles(data),
                         features,
                         controller.isEmpty(),
+                        voters.isEmpty()
+                                || voters.contains(String.valueOf(settings.get("node.id"))),
                         clock);
         listeners = new SiteListeners(this::current);
         subscription =

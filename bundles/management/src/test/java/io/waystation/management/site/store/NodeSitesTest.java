@@ -140,6 +140,15 @@ final class NodeSitesTest {
     }
 
     @Test
+    void onlyTheInitialVotersOfANewClusterWithoutASiteNeedNotWait() throws IOException {
+        site.level = FeatureLevel.V1;
+
+        assertTrue(site.start("n1").current().isKnown());
+        assertFalse(site.start("n2", "node.id=n2", "controller.voters=n1").current().isKnown());
+        assertFalse(site.start("n3", PAIRED).current().isKnown());
+    }
+
+    @Test
     void eitherCopyIsEnoughAndWithoutBothNoClientIsServed() throws IOException {
         site.isStandalone = true;
         set(site.start("n1", PAIRED), "witness", "w:1");
