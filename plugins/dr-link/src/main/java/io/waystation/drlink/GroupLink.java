@@ -79,7 +79,8 @@ final class GroupLink implements AutoCloseable {
                 group.seed().progress(),
                 primary.lagMs(),
                 status == null ? 0 : primary.leaseLeftNs(status.epoch()),
-                problem(status));
+                problem(status),
+                seeding.progress());
     }
 
     private String problem(@Nullable SiteStatus status) {
@@ -204,5 +205,7 @@ final class GroupLink implements AutoCloseable {
     @Override
     public void close() {
         context.workers().close();
+        seeding.close();
+        snapshots.close();
     }
 }

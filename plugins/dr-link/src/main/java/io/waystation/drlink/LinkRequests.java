@@ -8,6 +8,7 @@ import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.LinkCodec;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.Operation;
+import io.waystation.drlink.protocol.RemoteSnapshotLog;
 import io.waystation.drlink.stream.RecordSender;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
@@ -47,6 +48,9 @@ record LinkRequests(
                     out.bytes(
                             link(in).snapshots()
                                     .read(in.number(), in.integer(), in.number(), size(in)));
+            case SNAPSHOT_LOG ->
+                    link(in).snapshots()
+                            .readLog(in.number(), log -> RemoteSnapshotLog.serve(log, in, out));
             case SWITCHOVER ->
                     LinkCodec.putTransition(out, new Switchover(link(in).context()).run());
             case FAILOVER -> LinkCodec.putTransition(out, link(in).failover().run());

@@ -29,6 +29,15 @@ record LinkStates(LinkOptions options, Topology topology) {
     private record Condition(String state, String detail) {}
 
     DisasterRecovery.LinkState of(GroupName group) {
+        DisasterRecovery.LinkState state = withoutSeeding(group);
+        // The member with the lowest node id receives the snapshot from the primary.
+        return topology.replicas(state.mirror(), group).stream()
+                .min(Comparator.comparing(replica -> replica.node().node()))
+                .map(replica -> state.withSeeding(replica.group().seeding()))
+                .orElse(state);
+    }
+
+    private DisasterRecovery.LinkState withoutSeeding(GroupName group) {
         List<ReplicaView> known =
                 options.sites().keySet().stream()
                         .flatMap(site -> topology.lastKnown(site, group).stream())

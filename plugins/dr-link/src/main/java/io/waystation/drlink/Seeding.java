@@ -6,11 +6,16 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SeedingProgress;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
+import io.waystation.spi.store.SnapshotAssembly;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,6 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
@@ -25,14 +32,23 @@ import java.util.stream.Collectors;
  * MirrorSeed} in step with the other replicas of its site.
  *
  * <p>The member with the lowest node id downloads the snapshot from the primary. The others copy it
- * from that member, so it is transferred between the sites only once. Not thread-safe, except for
- * {@link #preempt}.
+ * from that member, so it is transferred between the sites only once. Each replica reuses the
+ * records that it already has. Not thread-safe, except for {@link #preempt} and {@link #progress}.
  */
-final class Seeding {
+final class Seeding implements AutoCloseable {
+    /** The number of failed downloads in a row after which the next ones reuse nothing. */
+    private static final int FAILURES_MAX = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Seeding.class);
+
     private final LinkContext context;
     private final MirrorSeed seed;
     private @Nullable SnapshotDownload download;
+    private final Lock stepLock = new ReentrantLock();
+    private volatile boolean isClosed;
     private boolean hasBegun;
+    private int failures;
+    private volatile SeedingProgress progress = SeedingProgress.NONE;
 
     /**
      * Whether downloaded files may exist. It is initially true, because an earlier run may have
@@ -45,15 +61,32 @@ final class Seeding {
         this.seed = context.group().seed();
     }
 
+    /** Returns the progress of this replica's current or last download. */
+    SeedingProgress progress() {
+        return progress;
+    }
+
     /** Performs the next seeding step, if one is due. Returns whether seeding is in progress. */
     boolean step(Runnable onProgress) {
+        stepLock.lock();
+        try {
+            return !isClosed && advance(onProgress);
+        } finally {
+            stepLock.unlock();
+            if (isClosed) {
+                close();
+            }
+        }
+    }
+
+    private boolean advance(Runnable onProgress) {
         MirrorSeed.Progress own = seed.progress();
         List<ReplicaView> replicas =
                 context.topology().replicas(context.options().site(), context.name());
         if (own.phase() != MirrorSeed.Phase.RETIRED && isNotNeeded()) {
             if (mayHaveFiles) {
-                seed.cancel();
                 reset();
+                seed.cancel();
                 mayHaveFiles = false;
             }
             return false;
@@ -156,6 +189,7 @@ final class Seeding {
 
     private void download(List<ReplicaView> replicas, Runnable onProgress) {
         if (!hasBegun) {
+            progress = SeedingProgress.NONE;
             seed.begin();
             hasBegun = true;
         }
@@ -164,12 +198,30 @@ final class Seeding {
             return;
         }
         download = current;
+        Runnable report =
+                () -> {
+                    progress = current.progress();
+                    onProgress.run();
+                };
         try {
-            if (current.resume(onProgress)) {
-                stage(current.snapshotId());
+            if (current.resume(report)) {
                 reset();
+                stage(current.snapshotId());
+                failures = 0;
+                LOG.info(
+                        "Group {}: the snapshot is complete; {} bytes were reused and {}"
+                                + " transferred",
+                        context.name(),
+                        progress.reusedBytes(),
+                        progress.transferredBytes());
             }
         } catch (WaystationException e) {
+            if (e.category() != Category.RETRY && ++failures == FAILURES_MAX) {
+                LOG.warn(
+                        "Group {}: seeding has failed {} times and now copies all files",
+                        context.name(),
+                        failures);
+            }
             if (e.category() != Category.RETRY || hasSourceBeenReplaced(current, replicas)) {
                 reset();
             }
@@ -188,7 +240,23 @@ final class Seeding {
                 .isPresent();
     }
 
+    /** Closes the files of a download, at once or when a running step returns. Thread-safe. */
+    @Override
+    public void close() {
+        isClosed = true;
+        if (stepLock.tryLock()) {
+            try {
+                reset();
+            } finally {
+                stepLock.unlock();
+            }
+        }
+    }
+
     private void reset() {
+        if (download != null) {
+            download.close();
+        }
         download = null;
         hasBegun = false;
     }
@@ -199,7 +267,11 @@ final class Seeding {
         if (holder.isPresent()) {
             RemoteNode neighbour = holder.get().remote();
             return new SnapshotDownload(
-                    context, neighbour, neighbour.stagedSnapshot(context.name()), new Bandwidth(0));
+                    context,
+                    neighbour,
+                    neighbour.stagedSnapshot(context.name()),
+                    new Bandwidth(0),
+                    reuse(context.status(), SnapshotAssembly.Numbering.SOURCE));
         }
         if (!Collections.min(context.group().members()).equals(context.options().node())) {
             return null;
@@ -216,7 +288,16 @@ final class Seeding {
                 context,
                 primary.remote(),
                 primary.remote().createSnapshot(context.name()),
-                context.bandwidth());
+                context.bandwidth(),
+                reuse(primary.status(), SnapshotAssembly.Numbering.LOCAL));
+    }
+
+    /** Returns null if all files must be copied, because a site below level 3 serves only files. */
+    private SnapshotAssembly.@Nullable Numbering reuse(
+            SiteStatus sourceSite, SnapshotAssembly.Numbering numbering) {
+        return sourceSite.featureLevel() >= FeatureLevel.V3.number() && failures < FAILURES_MAX
+                ? numbering
+                : null;
     }
 
     private void requireAllMembers(List<ReplicaView> replicas) {

@@ -2,10 +2,17 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.drlink.protocol.RemoteSnapshotLog;
 import io.waystation.drlink.protocol.SnapshotManifest;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SeedingProgress;
+import io.waystation.spi.store.SnapshotAssembly;
+import io.waystation.spi.store.SnapshotLog;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A resumable download of a snapshot's files from another node. Not thread-safe. */
-final class SnapshotDownload {
+/**
+ * A resumable download of a snapshot from another node. If this replica already has a part of the
+ * snapshot's log, a {@link SnapshotAssembly} builds the log, and only the other files are copied.
+ * Not thread-safe.
+ */
+final class SnapshotDownload implements AutoCloseable {
     /** The disk space to leave free for the journals of this and other groups. */
     private static final long RESERVE_BYTES = 256L << 20;
 
@@ -24,15 +35,27 @@ final class SnapshotDownload {
     private final SnapshotManifest manifest;
     private final Bandwidth bandwidth;
     private final Path directory;
+    private final SnapshotAssembly.@Nullable Numbering reuse;
+    private @Nullable SnapshotAssembly assembly;
+    private boolean isPlanned;
+    private long copiedBytes;
+    private long fileBytes;
     private int file;
     private long offset;
 
+    /**
+     * Creates a download.
+     *
+     * @param reuse how frames are numbered if local records are reused, or null to copy all files
+     */
     SnapshotDownload(
             LinkContext context,
             RemoteNode source,
             SnapshotManifest manifest,
-            Bandwidth bandwidth) {
+            Bandwidth bandwidth,
+            SnapshotAssembly.@Nullable Numbering reuse) {
         this.context = context;
+        this.reuse = reuse;
         this.source = source;
         this.manifest = manifest;
         this.bandwidth = bandwidth;
@@ -47,19 +70,31 @@ final class SnapshotDownload {
         return source;
     }
 
+    SeedingProgress progress() {
+        return assembly == null
+                ? new SeedingProgress(0, copiedBytes, fileBytes)
+                : new SeedingProgress(
+                        assembly.reusedBytes(),
+                        copiedBytes + assembly.transferredBytes(),
+                        fileBytes + assembly.totalBytes());
+    }
+
     /**
      * Continues the download. Returns true when all files are complete, or false if the link stops
      * first.
      */
     boolean resume(Runnable onProgress) {
         try {
+            plan();
             checkSpace();
+            onProgress.run();
             for (; file < manifest.files().size(); file++, offset = 0) {
-                if (!copy(manifest.files().get(file), onProgress)) {
+                SnapshotManifest.Item item = manifest.files().get(file);
+                if (isCopied(item) && !copy(item, onProgress)) {
                     return false;
                 }
             }
-            return true;
+            return assembly == null || assemble(assembly, onProgress);
         } catch (IOException e) {
             throw new WaystationException(
                     Category.RETRY,
@@ -68,12 +103,47 @@ final class SnapshotDownload {
         }
     }
 
+    private void plan() {
+        if (isPlanned) {
+            return;
+        }
+        MirrorSeed seed = context.group().seed();
+        if (reuse != null) {
+            SnapshotLog log =
+                    new RemoteSnapshotLog(
+                            source.client(), context.name(), manifest.id(), bandwidth);
+            assembly = seed.assemble(log, reuse).orElse(null);
+        }
+        if (assembly == null) {
+            seed.discardReusable();
+        }
+        fileBytes =
+                manifest.files().stream()
+                        .filter(this::isCopied)
+                        .mapToLong(SnapshotManifest.Item::length)
+                        .sum();
+        isPlanned = true;
+    }
+
+    private boolean isCopied(SnapshotManifest.Item item) {
+        return assembly == null || !assembly.builds(item.path());
+    }
+
+    private boolean assemble(SnapshotAssembly log, Runnable onProgress) throws IOException {
+        while (context.workers().pause(bandwidth.delayMs())) {
+            checkSpace();
+            boolean isComplete = log.step();
+            onProgress.run();
+            if (isComplete) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void checkSpace() throws IOException {
-        long needed =
-                manifest.files().stream().skip(file).mapToLong(SnapshotManifest.Item::length).sum()
-                        - offset
-                        + RESERVE_BYTES;
-        if (Files.getFileStore(directory).getUsableSpace() < needed) {
+        long needed = fileBytes - copiedBytes + RESERVE_BYTES;
+        if (directory.toFile().getUsableSpace() < needed) {
             throw new IOException("it needs " + needed + " bytes of free disk space");
         }
     }
@@ -98,11 +168,20 @@ final class SnapshotDownload {
                         "The snapshot file %s has changed its length",
                         item.path());
                 while (part.hasRemaining()) {
-                    offset += out.write(part, offset);
+                    int written = out.write(part, offset);
+                    offset += written;
+                    copiedBytes += written;
                 }
                 onProgress.run();
             }
         }
         return true;
+    }
+
+    @Override
+    public void close() {
+        if (assembly != null) {
+            assembly.close();
+        }
     }
 }

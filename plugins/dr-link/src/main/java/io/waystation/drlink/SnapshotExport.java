@@ -5,6 +5,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.store.SnapshotLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,18 +18,24 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Serves snapshot files to a replica that is being seeded. A primary serves a snapshot that it
  * creates on request, and a mirror serves the one that it has downloaded and staged. Thread-safe.
  */
-final class SnapshotExport {
+final class SnapshotExport implements AutoCloseable {
     /** The idle time after which an unread snapshot is deleted, because it pins disk space. */
     private static final long IDLE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     private final LinkContext context;
-    private @Nullable Offer offer;
+    private volatile @Nullable Offer offer;
+
+    /** Guards {@code log}, so that closing the link does not wait while a snapshot is created. */
+    private final Object logLock = new Object();
+
+    private @Nullable SnapshotLog log;
     private long usedNs;
 
     /**
@@ -37,36 +44,62 @@ final class SnapshotExport {
      */
     private boolean hasOwnSnapshot = true;
 
-    private record Offer(Path directory, SnapshotManifest manifest) {}
+    private record Offer(Path directory, SnapshotManifest manifest, boolean isStaged) {}
 
     SnapshotExport(LinkContext context) {
         this.context = context;
     }
 
     synchronized SnapshotManifest create() {
-        offer = null;
+        close();
         hasOwnSnapshot = true;
-        return offer(context.group().source().createSnapshot(), new SecureRandom().nextLong());
+        return offer(
+                context.group().source().createSnapshot(), new SecureRandom().nextLong(), false);
     }
 
     synchronized SnapshotManifest staged() {
         MirrorSeed seed = context.group().seed();
         MirrorSeed.Progress progress = seed.progress();
-        Check.input(
-                progress.phase() == MirrorSeed.Phase.STAGED
-                        || progress.phase() == MirrorSeed.Phase.RETIRED,
-                "No snapshot is staged");
-        return offer(seed.directory(), progress.snapshotId());
+        Check.input(isStaged(progress), "No snapshot is staged");
+        return offer(seed.directory(), progress.snapshotId(), true);
+    }
+
+    private static boolean isStaged(MirrorSeed.Progress progress) {
+        return progress.phase() == MirrorSeed.Phase.STAGED
+                || progress.phase() == MirrorSeed.Phase.RETIRED;
+    }
+
+    /** Passes the log of the offered snapshot to a reader, which must not keep it. */
+    synchronized void readLog(long snapshotId, Consumer<SnapshotLog> reader) {
+        synchronized (logLock) {
+            Offer current = require(snapshotId);
+            if (log == null) {
+                log = context.group().seed().readSnapshot(current.directory);
+            }
+            reader.accept(log);
+        }
+    }
+
+    private Offer require(long snapshotId) {
+        Offer current = offer;
+        if (current == null || current.manifest.id() != snapshotId || isWithdrawn(current)) {
+            throw new WaystationException(Category.ERROR, "The snapshot is no longer available");
+        }
+        usedNs = System.nanoTime();
+        return current;
+    }
+
+    /** Returns whether a staged snapshot has since been installed, cancelled or replaced. */
+    private boolean isWithdrawn(Offer current) {
+        MirrorSeed.Progress progress = context.group().seed().progress();
+        return current.isStaged
+                && !(isStaged(progress) && progress.snapshotId() == current.manifest.id());
     }
 
     synchronized ByteBuffer read(long snapshotId, int file, long offset, int bytesMax) {
-        Offer current = offer;
-        if (current == null || current.manifest.id() != snapshotId) {
-            throw new WaystationException(Category.ERROR, "The snapshot is no longer available");
-        }
+        Offer current = require(snapshotId);
         List<SnapshotManifest.Item> files = current.manifest.files();
         Check.input(file >= 0 && file < files.size(), "The snapshot has no file %s", file);
-        usedNs = System.nanoTime();
         try (InputStream in =
                 Files.newInputStream(current.directory.resolve(files.get(file).path()))) {
             in.skipNBytes(offset);
@@ -78,11 +111,15 @@ final class SnapshotExport {
 
     /** Deletes this node's snapshot once the other site has it or has stopped reading it. */
     synchronized void expire() {
+        Offer current = offer;
+        if (current != null && isWithdrawn(current)) {
+            close();
+        }
         if (hasOwnSnapshot
-                && (offer == null
+                && (current == null
                         || System.nanoTime() - usedNs > IDLE_NS_MAX
-                        || hasArrived(offer.manifest.id()))) {
-            offer = null;
+                        || hasArrived(current.manifest.id()))) {
+            close();
             context.group().source().deleteSnapshot();
             hasOwnSnapshot = false;
         }
@@ -93,7 +130,7 @@ final class SnapshotExport {
                 .anyMatch(replica -> replica.group().seed().snapshotId() == snapshotId);
     }
 
-    private SnapshotManifest offer(Path directory, long id) {
+    private SnapshotManifest offer(Path directory, long id, boolean isStaged) {
         List<SnapshotManifest.Item> files = new ArrayList<>();
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
@@ -105,9 +142,22 @@ final class SnapshotExport {
             throw unreadable(e);
         }
         SnapshotManifest manifest = new SnapshotManifest(id, files);
-        offer = new Offer(directory, manifest);
+        close();
+        offer = new Offer(directory, manifest, isStaged);
         usedNs = System.nanoTime();
         return manifest;
+    }
+
+    /** Withdraws the current offer. Another one can follow. */
+    @Override
+    public void close() {
+        synchronized (logLock) {
+            offer = null;
+            if (log != null) {
+                log.close();
+                log = null;
+            }
+        }
     }
 
     private static WaystationException unreadable(IOException cause) {

@@ -17,6 +17,8 @@ import io.waystation.spi.site.MirrorSeed;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.store.SnapshotAssembly;
+import io.waystation.spi.store.SnapshotLog;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Replaces the data of a stale replica at a disaster-recovery site with a snapshot of the primary
@@ -103,10 +106,43 @@ final class HostedSeed implements MirrorSeed {
     }
 
     @Override
+    public synchronized Optional<SnapshotAssembly> assemble(
+            SnapshotLog source, SnapshotAssembly.Numbering numbering) {
+        requirePhase(MirrorSeed.Phase.NONE);
+        SiteEntry entry = access.get().state().entry();
+        long common = entry.isStale() ? entry.divergence() : -1;
+        directory.deleteOwnLog();
+        if (common > source.extent().startPosition()) {
+            access.withStore(
+                    replica -> {
+                        replica.store().linkLog(directory.ownLog());
+                        return directory.ownLog();
+                    });
+        }
+        return stores.assemble(
+                directory.incoming(),
+                new SnapshotAssembly.Reusable(
+                        directory.ownLog(), common, directory.earlierAttempt()),
+                source,
+                numbering);
+    }
+
+    @Override
+    public synchronized void discardReusable() {
+        directory.deleteReusable();
+    }
+
+    @Override
+    public SnapshotLog readSnapshot(Path snapshot) {
+        return stores.readSnapshot(snapshot);
+    }
+
+    @Override
     public synchronized void stage(long snapshotId) {
         requirePhase(MirrorSeed.Phase.NONE);
         requireReplaceable(access.get());
         directory.fsyncIncoming();
+        directory.deleteReusable();
         write(
                 new SeedDirectory.Marker(
                         MirrorSeed.Phase.STAGED, snapshotId, Term.NONE, marker.keepsOldData()));
@@ -119,6 +155,7 @@ final class HostedSeed implements MirrorSeed {
             write(SeedDirectory.Marker.NONE);
         }
         directory.deleteIncoming();
+        directory.deleteReusable();
     }
 
     @Override

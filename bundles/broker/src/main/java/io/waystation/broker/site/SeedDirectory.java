@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 
 /**
  * The directory {@code GROUP.dr} next to a replica's store, used to initialize a disaster-recovery
- * mirror from a snapshot. It holds the incoming and outgoing snapshots, the old store while it is
- * being replaced, and the file {@code seed}, which records the progress of the replacement.
+ * mirror from a snapshot. It holds the incoming and outgoing snapshots, the files that the incoming
+ * one may reuse, the old store while it is being replaced, and the file {@code seed}, which records
+ * the progress of the replacement.
  */
 final class SeedDirectory {
     private static final String VERSION = "1";
@@ -125,9 +126,38 @@ final class SeedDirectory {
         return outgoing;
     }
 
+    /**
+     * Returns the directory for the links to the old store's log, from which records are reused.
+     */
+    Path ownLog() {
+        return root.resolve("own");
+    }
+
+    /** Returns the directory that holds the files of an interrupted download. */
+    Path earlierAttempt() {
+        return root.resolve("earlier");
+    }
+
+    void deleteOwnLog() {
+        change(() -> deleteTree(ownLog()));
+    }
+
+    void deleteReusable() {
+        for (Path directory : List.of(ownLog(), earlierAttempt())) {
+            if (Files.exists(directory)) {
+                change(() -> deleteTree(directory));
+            }
+        }
+    }
+
+    /** Empties the incoming directory. Its files are kept if no earlier attempt got further. */
     void clearIncoming() {
         change(
                 () -> {
+                    if (size(incoming()) > size(earlierAttempt())) {
+                        deleteTree(earlierAttempt());
+                        DurableFiles.move(incoming(), earlierAttempt());
+                    }
                     deleteTree(incoming());
                     Files.createDirectory(incoming());
                 });
@@ -170,6 +200,16 @@ final class SeedDirectory {
                     }
                 });
         return replaced;
+    }
+
+    private static long size(Path directory) throws IOException {
+        long bytes = 0;
+        if (Files.exists(directory)) {
+            for (Path path : childrenFirst(directory)) {
+                bytes += Files.isRegularFile(path) ? Files.size(path) : 0;
+            }
+        }
+        return bytes;
     }
 
     private static void moveIfPresent(Path from, Path to) throws IOException {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A TCP proxy to a local port that can simulate network faults. It simulates packet loss as an
@@ -38,6 +39,7 @@ public final class TcpRelay implements AutoCloseable {
     private final InetSocketAddress target;
     private final Duration latency;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final LongAdder relayedBytes = new LongAdder();
 
     // Guarded by this.
     private final Set<Direction> held = EnumSet.noneOf(Direction.class);
@@ -66,6 +68,11 @@ public final class TcpRelay implements AutoCloseable {
     /** Returns the port on which the relay listens. */
     public int port() {
         return listener.getLocalPort();
+    }
+
+    /** Returns the number of bytes forwarded so far, in both directions. */
+    public long relayedBytes() {
+        return relayedBytes.sum();
     }
 
     /**
@@ -132,6 +139,7 @@ public final class TcpRelay implements AutoCloseable {
             from.setTcpNoDelay(true);
             for (byte[] chunk = line.next(); chunk.length > 0; chunk = line.next()) {
                 awaitForwarding(direction);
+                relayedBytes.add(chunk.length);
                 to.getOutputStream().write(chunk);
             }
             awaitForwarding(direction);

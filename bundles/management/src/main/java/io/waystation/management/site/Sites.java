@@ -56,7 +56,10 @@ public final class Sites {
             String modeInForce,
             String failoverLoss,
             long failoverLostMessages,
-            String failoverDetail) {
+            String failoverDetail,
+            long seedingReusedBytes,
+            long seedingTransferredBytes,
+            long seedingTotalBytes) {
         static Link of(DisasterRecovery.LinkState link) {
             DisasterRecovery.Lag lag = link.lag();
             return new Link(
@@ -73,7 +76,10 @@ public final class Sites {
                     link.protection().modeInForce(),
                     link.protection().loss(),
                     link.protection().lostMessages(),
-                    link.protection().detail());
+                    link.protection().detail(),
+                    link.seeding().reusedBytes(),
+                    link.seeding().transferredBytes(),
+                    link.seeding().totalBytes());
         }
     }
 

@@ -60,6 +60,8 @@ public interface DisasterRecovery {
      * @param lag the mirror's replication lag. While the sites are disconnected, it is the lag at
      *     their last contact
      * @param detail what needs an operator's attention; empty if nothing does
+     * @param seeding the mirror's current or last transfer of a snapshot from the primary, as long
+     *     as the node that received it keeps running
      */
     record LinkState(
             GroupName group,
@@ -69,7 +71,36 @@ public interface DisasterRecovery {
             String state,
             Lag lag,
             String detail,
-            Protection protection) {
+            Protection protection,
+            SeedingProgress seeding) {
+        /** Creates a state without a seeding. */
+        public LinkState(
+                GroupName group,
+                String primary,
+                String mirror,
+                int epoch,
+                String state,
+                Lag lag,
+                String detail,
+                Protection protection) {
+            this(
+                    group,
+                    primary,
+                    mirror,
+                    epoch,
+                    state,
+                    lag,
+                    detail,
+                    protection,
+                    SeedingProgress.NONE);
+        }
+
+        /** Returns this state with the given progress. */
+        public LinkState withSeeding(SeedingProgress progress) {
+            return new LinkState(
+                    group, primary, mirror, epoch, state, lag, detail, protection, progress);
+        }
+
         /** Creates a state whose protection is unknown. */
         public LinkState(
                 GroupName group,

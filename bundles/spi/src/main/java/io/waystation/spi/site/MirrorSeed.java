@@ -1,8 +1,12 @@
 package io.waystation.spi.site;
 
+import io.waystation.spi.store.SnapshotAssembly;
+import io.waystation.spi.store.SnapshotLog;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Replaces the data of a {@linkplain SiteRole#STALE stale} replica with a snapshot of the primary.
@@ -37,8 +41,32 @@ public interface MirrorSeed {
     /** Returns the directory that receives the files of the snapshot. */
     Path directory();
 
-    /** Quarantines the records that only this site has, and empties {@link #directory}. */
+    /**
+     * Quarantines the records that only this site has, and empties {@link #directory}. The files of
+     * an interrupted download are kept elsewhere for {@link #assemble}.
+     */
     void begin();
+
+    /**
+     * Starts building the source's snapshot in {@link #directory} from the records that this
+     * replica already has. Returns empty if there are none.
+     */
+    default Optional<SnapshotAssembly> assemble(
+            SnapshotLog source, SnapshotAssembly.Numbering numbering) {
+        return Optional.empty();
+    }
+
+    /**
+     * Deletes the files that are kept for {@link #assemble}. The replica's store is not affected.
+     */
+    default void discardReusable() {}
+
+    /**
+     * Opens the log of a snapshot that this replica has created or staged, to serve it to others.
+     */
+    default SnapshotLog readSnapshot(Path directory) {
+        throw new UnsupportedOperationException("readSnapshot");
+    }
 
     /** Marks the snapshot files in {@link #directory} as complete, and fsyncs them. */
     void stage(long snapshotId);

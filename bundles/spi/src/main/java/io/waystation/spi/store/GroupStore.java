@@ -81,6 +81,14 @@ public interface GroupStore extends AutoCloseable {
     void snapshot(Path directory);
 
     /**
+     * Makes the applied log available in a new directory for a {@link SnapshotAssembly}, with hard
+     * links where possible. It verifies nothing, and omits the files that it cannot read. Blocks.
+     */
+    default void linkLog(Path directory) {
+        // The default store offers nothing for reuse.
+    }
+
+    /**
      * Writes a self-contained backup to an empty or new directory while reads and writes continue.
      * The backup shares no files with the store. Its manifest is written last, and the backup is
      * not valid without it. This method blocks until the backup is durable. Only one backup runs at

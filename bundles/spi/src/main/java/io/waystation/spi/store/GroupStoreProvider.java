@@ -6,6 +6,7 @@ import io.waystation.spi.WaystationException;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The storage bundle's service for opening a node's stores. Thread-safe. */
 @ProviderType
@@ -27,5 +28,22 @@ public interface GroupStoreProvider {
      */
     default GroupStore openWithFsync(GroupName group, Path directory) {
         return open(group, directory);
+    }
+
+    /** Opens the log of a snapshot for reading. Blocks. */
+    default SnapshotLog readSnapshot(Path directory) {
+        throw new UnsupportedOperationException("readSnapshot");
+    }
+
+    /**
+     * Starts building the source's snapshot in a directory from local files. Returns empty if none
+     * of their records is proven to be in the source. Blocks.
+     */
+    default Optional<SnapshotAssembly> assemble(
+            Path directory,
+            SnapshotAssembly.Reusable local,
+            SnapshotLog source,
+            SnapshotAssembly.Numbering numbering) {
+        return Optional.empty();
     }
 }

@@ -114,10 +114,7 @@ final class Indexer {
                                 MessageEntry.offset(entries),
                                 position,
                                 MessageEntry.tagsHash(entries));
-                int count = Math.min(MessageEntry.keyCount(entries), MessageEntry.KEYS_MAX);
-                for (int i = 0; i < count; i++) {
-                    keyCount = keys.add(keyCount, MessageEntry.keyHash(entries, i), position);
-                }
+                keyCount = keys.addKeys(keyCount, entries);
                 messages++;
             }
         }

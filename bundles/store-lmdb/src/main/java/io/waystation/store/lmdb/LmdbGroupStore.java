@@ -360,6 +360,15 @@ final class LmdbGroupStore implements GroupStore {
     }
 
     @Override
+    public synchronized void linkLog(Path target) {
+        requireOpen();
+        // If the flush fails, the newest records are missing from the copy, which is allowed.
+        var unused = flusher.flushAll();
+        maintenance.runExclusively(
+                () -> sources.segments().copyReadableTo(target.resolve(SEGMENTS)));
+    }
+
+    @Override
     public StoreScrub scrub() {
         return scrub(segment -> true);
     }

@@ -3,12 +3,17 @@ package io.waystation.store.lmdb;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.store.GroupStore;
 import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.spi.store.SnapshotAssembly;
+import io.waystation.spi.store.SnapshotLog;
+import io.waystation.store.lmdb.assembly.LogAssembly;
+import io.waystation.store.lmdb.assembly.StoredLog;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The OSGi service that opens a node's group stores, configured by {@link StoreSettings}.
@@ -35,5 +40,24 @@ public final class LmdbGroupStoreProvider implements GroupStoreProvider {
     @Override
     public GroupStore openWithFsync(GroupName group, Path directory) {
         return LmdbGroupStore.open(group, directory, settings.withFsync());
+    }
+
+    @Override
+    public SnapshotLog readSnapshot(Path directory) {
+        return new StoredLog(directory);
+    }
+
+    @Override
+    public Optional<SnapshotAssembly> assemble(
+            Path directory,
+            SnapshotAssembly.Reusable local,
+            SnapshotLog source,
+            SnapshotAssembly.Numbering numbering) {
+        return LogAssembly.start(
+                new LogAssembly.Target(
+                        directory, settings.segmentBytes(), settings.stateBytesMax()),
+                local,
+                source,
+                numbering);
     }
 }

@@ -3,6 +3,7 @@ package io.waystation.drlink.protocol;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SeedingProgress;
 import io.waystation.spi.site.SiteStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import java.util.List;
  *     primary site's master
  * @param leaseLeftNs the remaining time of the site lease that this replica holds, or 0
  * @param problem a description of the link's current failure, or empty if there is none
+ * @param seeding the progress of the replica's current or last snapshot download
  */
 public record GroupReport(
         GroupName name,
@@ -25,4 +27,5 @@ public record GroupReport(
         MirrorSeed.Progress seed,
         long lagMs,
         long leaseLeftNs,
-        String problem) {}
+        String problem,
+        SeedingProgress seeding) {}

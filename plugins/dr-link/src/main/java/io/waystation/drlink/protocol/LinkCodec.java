@@ -3,6 +3,7 @@ package io.waystation.drlink.protocol;
 import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
+import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.BatchRecord;
@@ -10,11 +11,13 @@ import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
 import io.waystation.spi.site.LogSource;
 import io.waystation.spi.site.MirrorSeed;
+import io.waystation.spi.site.SeedingProgress;
 import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.site.SiteStatus;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -122,12 +125,46 @@ public final class LinkCodec {
                 .text(report.node().value())
                 .text(report.zone())
                 .flag(report.hasWitness())
-                .list(report.groups(), LinkCodec::putGroup);
+                .list(report.groups(), LinkCodec::putGroup)
+                .list(
+                        report.groups(),
+                        (to, group) -> to.section(fields -> putAdded(fields, group)));
     }
 
     static NodeReport report(PacketReader in) {
-        return new NodeReport(
-                in.text(), new NodeId(in.text()), in.text(), in.flag(), in.list(LinkCodec::group));
+        String site = in.text();
+        NodeId node = new NodeId(in.text());
+        String zone = in.text();
+        boolean hasWitness = in.flag();
+        List<GroupReport> groups = in.list(LinkCodec::group);
+        if (in.hasMore()) {
+            List<PacketReader> sections = in.list(PacketReader::section);
+            Check.input(sections.size() == groups.size(), "Malformed link message");
+            for (int i = 0; i < groups.size(); i++) {
+                groups.set(i, withAdded(groups.get(i), sections.get(i)));
+            }
+        }
+        return new NodeReport(site, node, zone, hasWitness, groups);
+    }
+
+    /** Encodes the fields of a group's report that the previous release does not have. */
+    private static void putAdded(PacketWriter out, GroupReport group) {
+        SeedingProgress seeding = group.seeding();
+        out.number(seeding.reusedBytes())
+                .number(seeding.transferredBytes())
+                .number(seeding.totalBytes());
+    }
+
+    private static GroupReport withAdded(GroupReport group, PacketReader in) {
+        return new GroupReport(
+                group.name(),
+                group.members(),
+                group.status(),
+                group.seed(),
+                group.lagMs(),
+                group.leaseLeftNs(),
+                group.problem(),
+                new SeedingProgress(in.number(), in.number(), in.number()));
     }
 
     private static void putGroup(PacketWriter out, GroupReport group) {
@@ -152,7 +189,8 @@ public final class LinkCodec {
                 new MirrorSeed.Progress(in.constant(MirrorSeed.Phase.class), in.number()),
                 in.number(),
                 in.number(),
-                in.text());
+                in.text(),
+                SeedingProgress.NONE);
     }
 
     private static void putStatus(PacketWriter out, SiteStatus status) {

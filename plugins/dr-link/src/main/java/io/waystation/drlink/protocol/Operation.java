@@ -14,6 +14,8 @@ public enum Operation {
     CREATE_SNAPSHOT,
     STAGED_SNAPSHOT,
     READ_FILE,
+    /** Queries a {@link RemoteSnapshotLog}. It is sent only to a site at feature level 3. */
+    SNAPSHOT_LOG,
     SWITCHOVER,
     FAILOVER,
     RESEED,

@@ -166,6 +166,11 @@ final class TwoSites implements AutoCloseable {
         relays.values().forEach(TcpRelay::release);
     }
 
+    /** Returns how many bytes the relays have carried between the sites, in both directions. */
+    long relayedBytes() {
+        return relays.values().stream().mapToLong(TcpRelay::relayedBytes).sum();
+    }
+
     void delay(long ms) {
         relays.values().forEach(relay -> relay.delay(ms));
     }

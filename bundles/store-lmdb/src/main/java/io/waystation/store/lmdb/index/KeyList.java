@@ -1,5 +1,8 @@
 package io.waystation.store.lmdb.index;
 
+import io.waystation.spi.log.BatchRecord;
+import io.waystation.spi.log.MessageEntry;
+
 import java.util.Arrays;
 import java.util.function.LongPredicate;
 
@@ -34,6 +37,16 @@ public final class KeyList {
         hashes[slot] = fold(keyHash);
         positions[slot] = position;
         return slot + 1;
+    }
+
+    /** Stores the keys of a message like {@link #add}, and returns the next slot. */
+    public int addKeys(int slot, BatchRecord.Entries message) {
+        int next = slot;
+        int keys = Math.min(MessageEntry.keyCount(message), MessageEntry.KEYS_MAX);
+        for (int i = 0; i < keys; i++) {
+            next = add(next, MessageEntry.keyHash(message, i), message.position());
+        }
+        return next;
     }
 
     public void publish(int newCount) {

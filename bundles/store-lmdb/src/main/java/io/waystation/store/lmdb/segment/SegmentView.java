@@ -169,6 +169,15 @@ public final class SegmentView implements AutoCloseable {
         return table == null ? -1 : table.indexOf(position);
     }
 
+    /** Returns the table that lists a frame, which must be in this segment. */
+    FrameTable frameTable(long index) {
+        FrameTable table = FrameTable.at(view, index);
+        if (table == null || index >= table.firstIndex() + table.count()) {
+            throw damaged("the table of frame " + index + " is missing");
+        }
+        return table;
+    }
+
     /** Returns a copy of a frame, or null if the segment does not contain it. */
     public @Nullable LogFrame frame(long index) {
         FrameTable table = FrameTable.at(view, index);

@@ -435,6 +435,19 @@ public final class Segments {
         Directories.fsync(target);
     }
 
+    /** Copies the segments like {@link #copyTo}, but omits those that cannot be copied. */
+    public void copyReadableTo(Path target) {
+        Directories.create(target);
+        for (Segment segment : undeleted) {
+            try {
+                segment.copyTo(target);
+            } catch (IOException | LmdbException | WaystationException failed) {
+                log.warn("{} cannot be reused: {}", segment, failed.toString());
+                Directories.delete(target.resolve(Segment.name(segment.basePosition())));
+            }
+        }
+    }
+
     /**
      * Returns the base position of the oldest segment that can be kept within a total size limit.
      * The last segment is always kept.

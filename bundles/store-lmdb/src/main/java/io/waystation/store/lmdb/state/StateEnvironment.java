@@ -268,6 +268,26 @@ public final class StateEnvironment {
         txn.put(key, numbersBuffer);
     }
 
+    /** Replaces the segment list and the metadata, atomically and durably. */
+    public void replaceSegments(List<SegmentRow> rows, StateMeta after) {
+        List<SegmentRow> before = segments();
+        try (WriteTxn txn = environment.write()) {
+            for (SegmentRow row : before) {
+                txn.delete(StateKeys.segment(txn.newKey(), row.basePosition()));
+            }
+            for (SegmentRow row : rows) {
+                putNumbers(
+                        txn,
+                        StateKeys.segment(txn.newKey(), row.basePosition()),
+                        row.firstIndex(),
+                        row.firstTimeMs());
+            }
+            after.write(txn);
+            txn.commit();
+        }
+        meta = after;
+    }
+
     /** Durably writes only the metadata. */
     public void writeMeta(StateMeta after) {
         try (WriteTxn txn = environment.write()) {

@@ -1,0 +1,154 @@
+package io.waystation.drlink.protocol;
+
+import io.waystation.drlink.net.LinkClient;
+import io.waystation.drlink.net.PacketReader;
+import io.waystation.drlink.net.PacketWriter;
+import io.waystation.spi.Check;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.Term;
+import io.waystation.spi.log.FrameKind;
+import io.waystation.spi.log.LogFrame;
+import io.waystation.spi.store.SnapshotLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+
+/**
+ * Reads the log of a snapshot on another node with {@link Operation#SNAPSHOT_LOG}. The request
+ * holds the group, the snapshot's id, the query and its arguments. Not thread-safe; methods block
+ * and fail as {@link LinkClient#call} does.
+ */
+public final class RemoteSnapshotLog implements SnapshotLog {
+    /** The first request opens all segments, and a summary reads the frame tables of all. */
+    private static final int SCAN_TIMEOUT_MS = 600_000;
+
+    private static final int READ_TIMEOUT_MS = 15_000;
+
+    private final LinkClient client;
+    private final GroupName group;
+    private final long snapshotId;
+    private final Bandwidth bandwidth;
+    private @Nullable Extent extent;
+
+    private enum Query {
+        EXTENT,
+        INDEX_AFTER,
+        SUMMARY,
+        FRAMES
+    }
+
+    /** Creates a reader whose responses count towards the given rate limit. */
+    public RemoteSnapshotLog(
+            LinkClient client, GroupName group, long snapshotId, Bandwidth bandwidth) {
+        this.client = client;
+        this.group = group;
+        this.snapshotId = snapshotId;
+        this.bandwidth = bandwidth;
+    }
+
+    /** Responds to the query that follows the snapshot's id in a request. */
+    public static void serve(SnapshotLog log, PacketReader in, PacketWriter out) {
+        switch (in.constant(Query.class)) {
+            case EXTENT -> {
+                Extent held = log.extent();
+                out.number(held.startPosition())
+                        .number(held.statePosition())
+                        .number(held.lastIndex());
+            }
+            case INDEX_AFTER -> out.number(log.indexAfter(in.number()));
+            case SUMMARY -> {
+                Summary summary = log.summarize(in.number(), in.number());
+                out.number(summary.records()).number(summary.bytes()).text(summary.digest());
+            }
+            case FRAMES -> putBatch(out, log.read(in.number(), in.number(), size(in)));
+        }
+    }
+
+    private static int size(PacketReader in) {
+        int bytes = in.integer();
+        Check.input(
+                bytes > 0 && bytes <= Bandwidth.REQUEST_BYTES_MAX,
+                "Illegal request size %s",
+                bytes);
+        return bytes;
+    }
+
+    @Override
+    public Extent extent() {
+        if (extent == null) {
+            PacketReader in = call(Query.EXTENT, out -> {}, SCAN_TIMEOUT_MS);
+            extent = new Extent(in.number(), in.number(), in.number());
+        }
+        return extent;
+    }
+
+    @Override
+    public long indexAfter(long position) {
+        return call(Query.INDEX_AFTER, out -> out.number(position), READ_TIMEOUT_MS).number();
+    }
+
+    @Override
+    public Summary summarize(long fromIndex, long toIndex) {
+        PacketReader in =
+                call(Query.SUMMARY, out -> out.number(fromIndex).number(toIndex), SCAN_TIMEOUT_MS);
+        return new Summary(in.number(), in.number(), in.text());
+    }
+
+    @Override
+    public Batch read(long fromIndex, long toIndex, int bytesMax) {
+        int bytes = Math.min(bytesMax, bandwidth.requestBytes());
+        Batch batch =
+                batch(
+                        call(
+                                Query.FRAMES,
+                                out -> out.number(fromIndex).number(toIndex).number(bytes),
+                                READ_TIMEOUT_MS));
+        Check.input(!batch.frames().isEmpty(), "The snapshot has no frame %s", fromIndex);
+        return batch;
+    }
+
+    static void putBatch(PacketWriter out, Batch batch) {
+        out.list(
+                batch.frames(),
+                (to, frame) ->
+                        to.number(frame.index())
+                                .number(frame.term().value())
+                                .number(frame.kind().tag())
+                                .bytes(frame.payload()));
+        out.list(
+                batch.gaps(),
+                (to, gap) -> to.number(gap.queue()).number(gap.from()).number(gap.to()));
+    }
+
+    static Batch batch(PacketReader in) {
+        return new Batch(
+                in.list(
+                        from ->
+                                new LogFrame(
+                                        from.number(),
+                                        new Term(from.number()),
+                                        FrameKind.of((byte) from.number()),
+                                        from.bytes())),
+                in.list(from -> new OffsetGap(from.number(), from.number(), from.number())));
+    }
+
+    private PacketReader call(Query query, Consumer<PacketWriter> arguments, int timeoutMs) {
+        PacketReader response =
+                client.call(
+                        out ->
+                                arguments.accept(
+                                        out.text(Operation.SNAPSHOT_LOG.name())
+                                                .text(group.value())
+                                                .number(snapshotId)
+                                                .text(query.name())),
+                        timeoutMs);
+        bandwidth.charge(response.wireBytes());
+        return response;
+    }
+
+    @Override
+    public void close() {
+        // The other node closes the log when it deletes the snapshot.
+    }
+}
