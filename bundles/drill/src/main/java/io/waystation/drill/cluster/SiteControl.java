@@ -70,6 +70,16 @@ public final class SiteControl implements AutoCloseable {
         relays.partition(site, SiteLayout.WITNESS_NODE);
     }
 
+    /** Closes the connections between the sites, and discards what a partition has held back. */
+    public void dropConnections() {
+        relays.dropConnections();
+    }
+
+    /** Returns the bytes that the sites and the witness have exchanged so far. */
+    public long relayedBytes() {
+        return relays.relayedBytes();
+    }
+
     /** Removes all partitions. */
     public void heal() {
         relays.heal();

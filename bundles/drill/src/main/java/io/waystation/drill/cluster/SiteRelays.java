@@ -65,6 +65,14 @@ final class SiteRelays implements AutoCloseable {
                 });
     }
 
+    void dropConnections() {
+        relays.values().forEach(TcpRelay::reset);
+    }
+
+    long relayedBytes() {
+        return relays.values().stream().mapToLong(TcpRelay::relayedBytes).sum();
+    }
+
     void heal() {
         relays.values().forEach(TcpRelay::release);
     }

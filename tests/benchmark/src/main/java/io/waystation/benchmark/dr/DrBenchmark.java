@@ -52,8 +52,14 @@ final class DrBenchmark implements Callable<Integer> {
     @Option(
             names = "--part",
             defaultValue = "all",
-            description = "sync, async (with the backup) or all.")
+            description = "sync, async (with the backup), failback or all.")
     private String part = "";
+
+    @Option(
+            names = "--failback-megabytes",
+            defaultValue = "5000",
+            description = "Size of the group that fails back. Each site stores it on this machine.")
+    private int failbackMegabytes;
 
     @Option(
             names = "--short",
@@ -86,8 +92,12 @@ final class DrBenchmark implements Callable<Integer> {
             warmUpSeconds = 10;
             seconds = 4;
         }
-        if (!List.of("sync", "async", "all").contains(part)) {
-            System.err.println("--part must be sync, async or all");
+        if (!List.of("sync", "async", "failback", "all").contains(part)) {
+            System.err.println("--part must be sync, async, failback or all");
+            return 2;
+        }
+        if (failbackMegabytes < 1) {
+            System.err.println("--failback-megabytes must be positive");
             return 2;
         }
         if (seconds < 1 || warmUpSeconds < 0 || megabytes < 1 || megabytes > 1_000) {
@@ -97,14 +107,21 @@ final class DrBenchmark implements Callable<Integer> {
             return 2;
         }
         System.out.println("| Measurement | Result | Target |\n|---|---|---|");
-        if (!part.equals("async")) {
+        if (includes("sync")) {
             new SyncComparison(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds))
                     .run();
         }
-        if (!part.equals("sync")) {
+        if (includes("async")) {
             asyncLinkAndBackup();
         }
+        if (includes("failback")) {
+            new FailbackRun(failbackMegabytes).run();
+        }
         return 0;
+    }
+
+    private boolean includes(String name) {
+        return part.equals(name) || part.equals("all");
     }
 
     private void asyncLinkAndBackup() throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.config.GroupSetup;
@@ -34,10 +35,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** Tests that a former primary, site a, is seeded with only the records that it lacks. */
 class FailbackTest {
@@ -153,6 +156,29 @@ class FailbackTest {
 
         assertTrue(progress.reusedBytes() > SEGMENT_BYTES, progress.toString());
         assertEquals(trimmed.equals("a"), progress.transferredBytes() > SEGMENT_BYTES);
+        assertEqualSites();
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("dr")
+    void aPrimaryThatHoldsRecordsForItsMirrorSeedsIt() throws Exception {
+        startAndFill("single", "single", 2);
+        failOver();
+        sites.b.stopLinks();
+        sites.configure("mode", "sync");
+        sites.configure("mirrorLoss", "refuse");
+        sites.b
+                .replica(sites.b.master())
+                .authority()
+                .requireMirror(sites.b.status().epoch().number())
+                .get(1, TimeUnit.MINUTES);
+        assertNotEquals(ResponseCode.SUCCESS, sites.b.trySend("held").code());
+        assertTrue(sites.b.status().exposed().position() < sites.b.status().committed().position());
+        expected.put(Collections.max(expected.keySet()) + 1, "held");
+        sites.b.startLinks();
+
+        assertTransferred(failBack(), 0);
         assertEqualSites();
     }
 
