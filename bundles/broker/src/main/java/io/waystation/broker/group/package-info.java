@@ -15,9 +15,12 @@
  *   <li><b>Batch.</b> The feature adds entries to the open batch. {@code BatchPipeline} proposes
  *       the batch to the replication strategy as one record.
  *   <li><b>Commit.</b> The strategy replicates the record and reports when it is committed.
- *   <li><b>Apply.</b> On every replica, {@code Applier} applies it to the state and the store.
+ *   <li><b>Apply.</b> On every replica, {@code Applier} applies it to the state and the store. On a
+ *       synchronous link to a mirror site, {@code HeldRecords} delays this step until that site has
+ *       committed the record too.
  *   <li><b>Response.</b> The master completes the record's commands, then wakes long polls. A send
- *       under {@code async} and an unordered POP can complete before the commit.
+ *       under {@code async} and an unordered POP can complete before the commit, unless the link is
+ *       synchronous.
  * </ol>
  *
  * <h2>Invariants</h2>
@@ -25,6 +28,9 @@
  * <ul>
  *   <li>The state is a function of the committed log. Only the master's decisions use the clock.
  *   <li>Readers see only applied records, so truncating an uncommitted tail needs no rollback.
+ *   <li>On a synchronous link, the primary site's replicas apply only what the mirror site has. A
+ *       feature that responds or delivers only after the apply needs no further code for this.
+ *   <li>A master starts its features only when its whole log is applied.
  *   <li>A record is atomic. Entries that must take effect together are written to one batch.
  *   <li>Each command completes exactly once. When mastership ends, the overlay is discarded, the
  *       open batch is refused, and proposed batches are reported as {@code IN_DOUBT}.

@@ -28,6 +28,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaListener;
@@ -88,6 +89,7 @@ public final class GroupFixture
     public final List<TransactionCheck> checks = new ArrayList<>();
 
     private @Nullable ReplicaListener listener;
+    private @Nullable MessageLog strategyLog;
     private final List<TrimSummary> trims = new ArrayList<>();
     private DiskUsage disk = DiskUsage.UNLIMITED;
 
@@ -137,6 +139,7 @@ public final class GroupFixture
                             @Override
                             public Replica open(ReplicaContext context) {
                                 listener = context.listener();
+                                strategyLog = context.log();
                                 return single.open(context);
                             }
                         },
@@ -147,6 +150,11 @@ public final class GroupFixture
 
     public ReplicaListener listener() {
         return Objects.requireNonNull(listener);
+    }
+
+    /** Returns the log as the strategy sees it. */
+    public MessageLog strategyLog() {
+        return Objects.requireNonNull(strategyLog);
     }
 
     public void disk(DiskUsage usage) {

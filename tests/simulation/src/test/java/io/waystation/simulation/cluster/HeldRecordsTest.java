@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.site.LogPoint;
@@ -14,6 +15,7 @@ import io.waystation.spi.site.SiteAuthority;
 import io.waystation.spi.site.SiteGroup;
 import io.waystation.spi.site.SiteStatus;
 import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterEach;
@@ -66,15 +68,24 @@ class HeldRecordsTest {
         SiteStatus next = sites.a.status();
         assertEquals(1, next.committed().messages() - next.exposed().messages());
         assertNotEquals(ResponseCode.SUCCESS, send("held").code(), "a resend is not acknowledged");
+        assertNotEquals(ResponseCode.QUERY_NOT_FOUND, queryOffset(), "a held record may set it");
         awaitEveryReplica(List.of("confirmed"));
 
+        mirror();
+        awaitEveryReplica(List.of("confirmed", "held"));
+        awaitWritable();
+        // This runs on the group's executor, after the task that starts the writers.
+        done(authority(sites.a).requireMirror(1));
+        assertEquals(ResponseCode.QUERY_NOT_FOUND, queryOffset());
+        Future<RemotingCommand> later = background.submit(() -> send("later"));
         sites.await(
-                "the writers",
+                "the response",
                 () -> {
                     mirror();
-                    return send("held").code() == ResponseCode.SUCCESS;
+                    return later.isDone();
                 });
-        awaitEveryReplica(List.of("confirmed", "held"));
+        assertEquals(ResponseCode.SUCCESS, later.get().code());
+        awaitEveryReplica(List.of("confirmed", "held", "later"));
     }
 
     @Test
@@ -119,12 +130,25 @@ class HeldRecordsTest {
         sites.a.startBrokers();
         sites.b.startBrokers();
         observeMirror();
+        awaitWritable();
         SiteAuthority primary = authority(sites.a);
         done(primary.assign("a", done(primary.pause(60_000))));
 
         sites.await("the first send", () -> send("confirmed").code() == ResponseCode.SUCCESS);
         done(primary.requireMirror(1));
         mirror();
+    }
+
+    /** Waits until the master has applied its log, and has enough in-sync replicas. */
+    private void awaitWritable() {
+        int needed = Math.min(2, sites.a.nodes.size());
+        sites.await(
+                "a writable master",
+                () -> {
+                    GroupStatus status = sites.a.groupStatus();
+                    return status.inSync().size() >= needed
+                            && status.committedPosition() == status.appendedPosition();
+                });
     }
 
     private void observeMirror() {
@@ -152,6 +176,17 @@ class HeldRecordsTest {
     private RemotingCommand send(String body) throws Exception {
         try (RawClient client = new RawClient(sites.a.status().address())) {
             return client.sendWithId(TOPIC, body, body);
+        }
+    }
+
+    private int queryOffset() throws Exception {
+        try (RawClient client = new RawClient(sites.a.status().address())) {
+            return client.code(
+                    RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET)
+                            .add("consumerGroup", "C")
+                            .add("topic", TOPIC)
+                            .add("queueId", 0)
+                            .add("setZeroIfNotFound", false));
         }
     }
 

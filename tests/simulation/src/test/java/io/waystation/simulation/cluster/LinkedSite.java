@@ -1,6 +1,7 @@
 package io.waystation.simulation.cluster;
 
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
@@ -290,6 +291,11 @@ final class LinkedSite implements AutoCloseable {
                                                         .filter(SiteStatus::isMaster)
                                                         .isPresent())
                                 .findFirst());
+    }
+
+    /** Returns the master's role and progress within this site. */
+    GroupStatus groupStatus() {
+        return groups.get(master()).broker().status();
     }
 
     SiteStatus status() {

@@ -221,6 +221,12 @@ final class SynchronousLogTest extends PopFixture {
     }
 
     @Test
+    void theStrategyMayNotTruncateHeldRecords() {
+        send("held");
+        assertEquals(group.store.log().bounds().lastIndex(), group.strategyLog().appliedIndex());
+    }
+
+    @Test
     void anIdleLogStopsGrowing() {
         confirm(send("a"));
         group.advanceMs(100);
