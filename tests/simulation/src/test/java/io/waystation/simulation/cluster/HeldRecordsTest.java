@@ -89,6 +89,25 @@ class HeldRecordsTest {
     }
 
     @Test
+    void aMasterHandsOverWhileTheMirrorIsSilent() throws Exception {
+        start("sync");
+        assertNotEquals(ResponseCode.SUCCESS, send("held").code());
+        sites.await("all replicas in sync", () -> sites.a.groupStatus().inSync().size() == 3);
+        NodeId first = sites.a.master();
+        NodeId next =
+                sites.a.nodes.stream()
+                        .filter(node -> !node.equals(first))
+                        .findFirst()
+                        .orElseThrow();
+        sites.a.controller.handOver(next);
+        sites.await("the hand-over", () -> sites.a.master().equals(next));
+        awaitEveryReplica(List.of("confirmed"));
+
+        mirror();
+        awaitEveryReplica(List.of("confirmed", "held"));
+    }
+
+    @Test
     void aStrategyChangeWaitsForTheMirror() throws Exception {
         start("sync");
         Future<RemotingCommand> held = background.submit(() -> send("held"));
