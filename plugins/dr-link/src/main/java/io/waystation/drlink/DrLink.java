@@ -55,11 +55,7 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
         topology = new Topology(keys);
         isolation = new IsolationMonitor(this::options, topology, host);
         bandwidth = new Bandwidth(options.limits().bytesPerSecond());
-        SiteVoter voter =
-                new SiteVoter(
-                        new VoteFiles(options.votes()),
-                        System::nanoTime,
-                        options.limits().leaseNs());
+        SiteVoter voter = new SiteVoter(new VoteFiles(options.votes()), System::nanoTime);
         server =
                 new LinkServer(
                         options.bind(),

@@ -29,6 +29,7 @@ final class Failover {
     private final PrimaryMonitor primary;
     private final Seeding seeding;
     private final NewGroups newGroups;
+    private final TakeoverPolicy policy;
 
     /**
      * The site epoch number chosen for the current failover. Retries reuse it, because an earlier
@@ -36,14 +37,12 @@ final class Failover {
      */
     private volatile int chosenEpoch;
 
-    private boolean wasPeerReachable;
-    private long peerReturnedNs;
-
     Failover(LinkContext context, PrimaryMonitor primary, Seeding seeding, NewGroups newGroups) {
         this.context = context;
         this.primary = primary;
         this.seeding = seeding;
         this.newGroups = newGroups;
+        this.policy = new TakeoverPolicy(context);
     }
 
     /**
@@ -152,9 +151,11 @@ final class Failover {
                                 .map(SiteEpoch::logId)
                                 .orElseGet(newGroups::logId);
         int next = nextEpoch(own, logId);
-        Vote vote = revoke(logId, next - 1, Ballot.ANY_LOSS);
+        Vote vote =
+                revoke(new Ballot(Ballot.Motion.REVOKE, logId, next - 1, Ballot.ANY_LOSS))
+                        .orElse(Vote.ACCEPTED);
         if (vote != Vote.ACCEPTED) {
-            throw refused(vote);
+            throw policy.refused(vote.explanation());
         }
         promote(own, logId, next);
     }
@@ -195,63 +196,25 @@ final class Failover {
 
     /**
      * Promotes this site automatically if the voters confirm that the primary's lease has expired
-     * and that the possible data loss is within the limit.
+     * and that the possible data loss is within the limit. A synchronous group must lose nothing.
      */
     synchronized void promoteIfPrimaryIsLost() {
         SiteStatus own = context.status();
-        if (context.options().witness() == null
-                || hasPeerJustReturned()
-                || !own.isMaster()
-                || own.role() != SiteRole.MIRROR) {
-            return;
-        }
-        // Fail over only if the primary is configured with a witness. Otherwise it writes without a
-        // lease, so an expired lease does not prove that it has stopped.
-        boolean isLeased =
-                context.lastKnownPeer()
-                        .filter(
-                                peer ->
-                                        peer.isPrimary()
-                                                && peer.node().hasWitness()
-                                                && peer.status().epoch().equals(own.epoch()))
-                        .isPresent();
-        if (!isLeased
-                || context.peer().filter(peer -> peer.status().obstacle().isEmpty()).isPresent()) {
-            return;
-        }
-        Vote vote =
-                revoke(
-                        own.epoch().logId(),
-                        own.epoch().number(),
-                        own.committed().bytes() + context.options().limits().lagBytesMax());
+        Vote vote = policy.revocation(own).flatMap(this::revoke).orElse(Vote.LEASED);
         if (vote == Vote.ACCEPTED) {
-            promote(own, own.epoch().logId(), own.epoch().number() + 1);
+            if (policy.isEnabled()) {
+                promote(own, own.epoch().logId(), own.epoch().number() + 1);
+            }
         } else if (vote != Vote.LEASED) {
-            throw refused(vote);
+            throw policy.refused(vote.explanation());
         }
     }
 
-    /**
-     * Returns whether the primary became reachable again within the last lease period. Automatic
-     * failover is suspended during that period, so that the primary can renew its lease. Without
-     * this grace period, a lagging mirror would take over as soon as its lag fell within the data
-     * loss limit, and the records not yet fetched would be lost.
-     */
-    private boolean hasPeerJustReturned() {
-        boolean isReachable = context.peer().isPresent();
-        long nowNs = System.nanoTime();
-        if (isReachable && !wasPeerReachable) {
-            peerReturnedNs = nowNs;
-        }
-        wasPeerReachable = isReachable;
-        return isReachable && nowNs - peerReturnedNs < context.options().limits().leaseNs();
-    }
-
-    private Vote revoke(long logId, int epoch, long bytes) {
+    /** Returns the voters' decision, or empty if there is no witness. */
+    private Optional<Vote> revoke(Ballot ballot) {
         return context.topology()
                 .quorum(context.options().site())
-                .map(quorum -> Workers.await(quorum.revoke(logId, epoch, bytes)))
-                .orElse(Vote.ACCEPTED);
+                .map(quorum -> Workers.await(quorum.revoke(ballot)));
     }
 
     private void promote(SiteStatus own, long logId, int nextEpoch) {
@@ -276,11 +239,5 @@ final class Failover {
                 .raise(
                         new ReplicaAlarm("DR_FAILOVER", epoch.primary(), epoch.number(), message),
                         TimeUnit.HOURS.toMillis(1));
-    }
-
-    private WaystationException refused(Vote vote) {
-        return new WaystationException(
-                Category.RETRY,
-                "Group " + context.name() + " cannot fail over: " + vote.explanation());
     }
 }

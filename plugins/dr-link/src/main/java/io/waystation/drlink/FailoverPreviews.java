@@ -22,21 +22,42 @@ record FailoverPreviews(LinkOptions options, Topology topology) {
                     group, site, position, 0, "Site %s already accepts writes.".formatted(site));
         }
         String other = options.otherThan(site);
-        long lost = lostMessages(target, other);
+        DisasterRecovery.LinkState link = new LinkStates(options, topology).of(group);
+        DisasterRecovery.Protection protection = link.protection();
+        boolean isSyncMirror = link.mirror().equals(site) && target.status().isSynchronous();
+        if (isSyncMirror && protection.isLossless()) {
+            return new DisasterRecovery.FailoverPreview(
+                    group,
+                    site,
+                    position,
+                    0,
+                    "The failover loses no acknowledged message. %s %s%s"
+                            .formatted(
+                                    protection.detail(),
+                                    kept(target.status(), site, other),
+                                    warning(other)));
+        }
+        // The last contact says nothing about a synchronous primary that has continued alone since.
+        long lost = isSyncMirror ? protection.lostMessages() : lostMessages(target, other);
         String detail =
-                "%s What only site %s has (%s) is unavailable until that site returns, and is then quarantined there."
+                "The failover %s acknowledged messages. %s%s What only site %s has (%s) is unavailable until that site returns, and is then quarantined there."
                         .formatted(
+                                lost > 0 ? "loses" : "may lose",
+                                isSyncMirror ? protection.detail() + " " : "",
                                 kept(target.status(), site, other),
                                 other,
                                 lost < 0
                                         ? "an unknown number of messages"
                                         : lost + " messages at the last contact");
-        if (options.witness() == null) {
-            detail +=
-                    " Make sure that site %s is down: without a witness, both sites accept writes while it runs behind a cut link, also for groups that are created meanwhile."
-                            .formatted(other);
-        }
-        return new DisasterRecovery.FailoverPreview(group, site, position, lost, detail);
+        return new DisasterRecovery.FailoverPreview(
+                group, site, position, lost, detail + warning(other));
+    }
+
+    private String warning(String other) {
+        return options.witness() != null
+                ? ""
+                : " Make sure that site %s is down: without a witness, both sites accept writes while it runs behind a cut link, also for groups that are created meanwhile."
+                        .formatted(other);
     }
 
     private static String kept(SiteStatus target, String site, String other) {

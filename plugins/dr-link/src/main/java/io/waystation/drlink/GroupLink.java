@@ -80,7 +80,8 @@ final class GroupLink implements AutoCloseable {
                 primary.lagMs(),
                 status == null ? 0 : primary.leaseLeftNs(status.epoch()),
                 problem(status),
-                seeding.progress());
+                seeding.progress(),
+                primary.mode(status));
     }
 
     private String problem(@Nullable SiteStatus status) {

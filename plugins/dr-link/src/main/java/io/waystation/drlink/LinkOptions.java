@@ -45,7 +45,7 @@ public final class LinkOptions {
      * @param lagAction what the primary does when the lag reaches that limit
      * @param bytesPerSecond the maximum rate at which this node receives data from the other site,
      *     or 0 for no limit
-     * @param leaseNs the duration of a site lease, which must be the same on all nodes
+     * @param leaseNs the duration of the site leases that this node requests
      */
     public record Limits(long lagBytesMax, LagAction lagAction, long bytesPerSecond, long leaseNs) {
         boolean refusesWrites() {

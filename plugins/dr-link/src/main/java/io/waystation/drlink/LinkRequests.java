@@ -96,7 +96,9 @@ record LinkRequests(
                 options().node(),
                 host.zone(),
                 hasWitness(),
-                links.values().stream().map(GroupLink::report).toList());
+                links.values().stream().map(GroupLink::report).toList(),
+                true,
+                voter.promises());
     }
 
     private static LogSource.Read fetch(GroupLink link, int bytesMax, LogPoint after) {

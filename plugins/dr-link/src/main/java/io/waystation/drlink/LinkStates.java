@@ -9,6 +9,7 @@ import io.waystation.spi.site.SiteRole;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -67,22 +68,37 @@ record LinkStates(LinkOptions options, Topology topology) {
                             .or(() -> topology.failure(options.peerSite()))
                             .orElse(
                                     "Neither site is the primary: check dr.primary, dr.site and the"
-                                            + " group's name at both sites"));
+                                            + " group's name at both sites"),
+                    unlinked(group));
         }
         String mirror = options.otherThan(primary);
         Condition condition = condition(group, epoch, primary, mirror);
+        DisasterRecovery.Lag lag =
+                condition.equals(UNCONFIRMED)
+                        ? DisasterRecovery.Lag.UNKNOWN
+                        : lag(group, epoch, mirror);
         return new DisasterRecovery.LinkState(
                 group,
                 primary,
                 mirror,
                 epoch.number(),
                 condition.state,
-                condition.equals(UNCONFIRMED)
-                        ? DisasterRecovery.Lag.UNKNOWN
-                        : lag(group, epoch, mirror),
+                lag,
                 Stream.of(condition.detail, advice(group))
                         .filter(text -> !text.isEmpty())
-                        .collect(Collectors.joining(". ")));
+                        .collect(Collectors.joining(". ")),
+                epoch.isLinked()
+                        ? new LossEstimates(options, topology, group, epoch).protection(lag)
+                        : unlinked(group));
+    }
+
+    private DisasterRecovery.Protection unlinked(GroupName group) {
+        return new DisasterRecovery.Protection(
+                options.mode(group).name().toLowerCase(Locale.ROOT),
+                "unknown",
+                "unknown",
+                -1,
+                "The group has no mirror yet.");
     }
 
     /**

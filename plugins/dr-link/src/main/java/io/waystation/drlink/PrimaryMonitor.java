@@ -1,6 +1,8 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.lease.LeaseHolder;
+import io.waystation.drlink.lease.SiteQuorum;
+import io.waystation.drlink.sync.ModeReport;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;
@@ -14,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the periodic work of a primary: retains the log that the mirror still needs, renews the
- * site lease, and enforces the recovery-point limit. Not thread-safe, except where noted.
+ * site lease, switches the mode, and enforces the recovery-point limit. Not thread-safe, except
+ * where noted.
  */
 final class PrimaryMonitor {
-    private static final int RENEWALS_PER_LEASE = 20;
+    private static final int RENEWALS_PER_LEASE = 10;
     private static final int LEASES_BEFORE_ALARM = 3;
 
     /**
@@ -28,22 +31,29 @@ final class PrimaryMonitor {
     private static final long ALARM_MS = 15_000;
 
     private final LinkContext context;
-    private final LinkOptions.Limits limits;
-    private final @Nullable LeaseHolder lease;
+    private final LeaseHolder lease = new LeaseHolder(System::nanoTime);
+    private volatile @Nullable ModeMonitor mode;
     private long nextStepNs = System.nanoTime();
+    private boolean hasRequestedLease;
+    private long announcedPeriod = -1;
     private long healthyNs = System.nanoTime();
     private volatile long lagMs = -1;
     private volatile SiteAuthority.Permit granted = new SiteAuthority.Permit(-1, 0, 0);
 
     PrimaryMonitor(LinkContext context) {
         this.context = context;
-        this.limits = context.options().limits();
-        long leaseNs = limits.leaseNs();
-        this.lease =
-                context.topology()
-                        .quorum(context.options().peerSite())
-                        .map(quorum -> new LeaseHolder(quorum, System::nanoTime, leaseNs))
-                        .orElse(null);
+    }
+
+    private LinkOptions.Limits limits() {
+        return context.options().limits();
+    }
+
+    /** Returns the mode of the link, if this replica is the primary site's master. Thread-safe. */
+    ModeReport mode(@Nullable SiteStatus own) {
+        ModeMonitor monitor = mode;
+        return monitor != null && own != null && own.isMaster() && monitor.isFor(own.epoch())
+                ? monitor.report()
+                : ModeReport.NONE;
     }
 
     /**
@@ -57,7 +67,7 @@ final class PrimaryMonitor {
     /** Returns the remaining time of this replica's site lease, or 0. Thread-safe. */
     long leaseLeftNs(SiteEpoch epoch) {
         SiteAuthority.Permit held = granted;
-        return lease != null && held.epoch() == epoch.number()
+        return context.options().witness() != null && held.epoch() == epoch.number()
                 ? Math.max(0, held.untilNs() - System.nanoTime())
                 : 0;
     }
@@ -67,10 +77,11 @@ final class PrimaryMonitor {
      * one. They will then grant no further lease for it. Thread-safe.
      */
     boolean hasEnded(SiteEpoch epoch) {
-        return lease != null && lease.hasEnded(epoch);
+        return context.options().witness() != null && lease.hasEnded(epoch);
     }
 
     void step(SiteStatus own) {
+        ModeMonitor monitor = stepMode(own);
         long nowNs = System.nanoTime();
         LogPoint mirrored =
                 context.lastKnownPeer()
@@ -92,26 +103,71 @@ final class PrimaryMonitor {
         if (lagMs < 0 && mirrored != null && own.role() == SiteRole.PRIMARY) {
             lagMs = oldestUnmirroredMs(mirrored);
         }
-        if (nowNs - nextStepNs < 0) {
+        boolean isDue = nowNs - nextStepNs >= 0;
+        if (monitor != null && (isDue || isUrgent(own, monitor))) {
+            permit(own, mirrored, monitor);
+        }
+        if (!isDue) {
             return;
         }
-        nextStepNs = nowNs + limits.leaseNs() / RENEWALS_PER_LEASE;
+        nextStepNs = nowNs + limits().leaseNs() / RENEWALS_PER_LEASE;
         checkHealth(nowNs);
         if (own.role() == SiteRole.PRIMARY) {
-            permit(own, mirrored);
             lagMs = mirrored == null ? -1 : measureLag(own.committed(), mirrored);
         }
     }
 
-    private void permit(SiteStatus own, @Nullable LogPoint mirrored) {
+    /**
+     * Returns the monitor of the link's mode, or null unless this replica is the primary site's
+     * master.
+     */
+    private @Nullable ModeMonitor stepMode(SiteStatus own) {
+        boolean isActive = own.isMaster() && own.role() == SiteRole.PRIMARY;
+        ModeMonitor monitor = mode;
+        if (monitor != null && !(isActive && monitor.isFor(own.epoch()))) {
+            monitor.close();
+            monitor = null;
+        }
+        if (isActive) {
+            if (monitor == null) {
+                monitor = new ModeMonitor(context, lease, own);
+                nextStepNs = System.nanoTime();
+            }
+            monitor.step(own);
+        }
+        mode = monitor;
+        return monitor;
+    }
+
+    /**
+     * Returns whether to renew the lease ahead of schedule: when a witness has been added, when a
+     * synchronous period has begun, and while clients wait for a waiver that can still be granted.
+     */
+    private boolean isUrgent(SiteStatus own, ModeMonitor monitor) {
+        boolean needsWaiver =
+                own.isSynchronous() && monitor.report().phase() == ModeReport.Phase.ASYNC;
+        return context.options().witness() != null
+                && (!hasRequestedLease
+                        || own.synchronousFrom() != announcedPeriod
+                        || (needsWaiver && leaseLeftNs(own.epoch()) > 0));
+    }
+
+    private void permit(SiteStatus own, @Nullable LogPoint mirrored, ModeMonitor monitor) {
         SiteAuthority authority = context.group().authority();
         long bytesLimit = bytesLimit(own.committed(), mirrored);
-        if (lease != null) {
-            if (!shouldStepDown(own)) {
-                lease.renew(own.epoch(), bytesLimit, held -> grant(authority, held));
-            }
-        } else if (limits.refusesWrites()) {
-            grant(authority, new SiteAuthority.Permit(own.epoch().number(), 0, bytesLimit));
+        SiteQuorum quorum = context.topology().quorum(context.options().peerSite()).orElse(null);
+        hasRequestedLease = quorum != null;
+        announcedPeriod = own.synchronousFrom();
+        if (quorum == null) {
+            // The permit is also needed without a limit, because it replaces an earlier one.
+            grant(
+                    authority,
+                    new SiteAuthority.Permit(
+                            own.epoch().number(),
+                            System.nanoTime(),
+                            limits().refusesWrites() ? bytesLimit : Long.MAX_VALUE));
+        } else if (!shouldStepDown(own)) {
+            lease.renew(quorum, monitor.grant(own, bytesLimit), held -> grant(authority, held));
         }
     }
 
@@ -146,12 +202,12 @@ final class PrimaryMonitor {
      * therefore prevent a failover to a mirror that has just reconnected, even if its lag is small.
      */
     private long bytesLimit(LogPoint own, @Nullable LogPoint mirrored) {
-        long ahead = own.bytes() + (limits.lagBytesMax() + limits.throttledBytes()) / 2;
+        long ahead = own.bytes() + (limits().lagBytesMax() + limits().throttledBytes()) / 2;
         if (mirrored == null) {
             return ahead;
         }
-        long allowed = mirrored.bytes() + limits.lagBytesMax();
-        return limits.refusesWrites() ? allowed : Math.max(allowed, ahead);
+        long allowed = mirrored.bytes() + limits().lagBytesMax();
+        return limits().refusesWrites() ? allowed : Math.max(allowed, ahead);
     }
 
     private void grant(SiteAuthority authority, SiteAuthority.Permit permit) {
@@ -161,7 +217,7 @@ final class PrimaryMonitor {
                         permit.epoch(),
                         permit.untilNs(),
                         permit.bytesLimit(),
-                        limits.throttledBytes()));
+                        limits().throttledBytes()));
     }
 
     /**
@@ -186,7 +242,7 @@ final class PrimaryMonitor {
 
     private long measureLag(LogPoint own, LogPoint mirrored) {
         long bytes = own.bytes() - mirrored.bytes();
-        if (bytes >= limits.lagBytesMax() / 2) {
+        if (bytes >= limits().lagBytesMax() / 2) {
             raise(
                     "DR_LAG",
                     bytes,
@@ -215,7 +271,7 @@ final class PrimaryMonitor {
                 new LinkStates(context.options(), context.topology()).of(context.name());
         if (link.state().equals(LinkStates.MIRRORING) && link.detail().isEmpty()) {
             healthyNs = nowNs;
-        } else if (nowNs - healthyNs > LEASES_BEFORE_ALARM * limits.leaseNs()) {
+        } else if (nowNs - healthyNs > LEASES_BEFORE_ALARM * limits().leaseNs()) {
             raise("DR_LINK", 0, "The DR link is " + link.state() + ". " + link.detail());
         }
     }

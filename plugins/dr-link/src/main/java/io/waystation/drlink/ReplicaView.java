@@ -21,6 +21,14 @@ record ReplicaView(
         GroupReport group,
         boolean isReachable,
         long requestedNs) {
+    /**
+     * Returns whether the report still describes the replica. A node behind a silent link counts as
+     * reachable for much longer, until its poll times out.
+     */
+    boolean isRecent() {
+        return isReachable && Topology.isRecent(requestedNs);
+    }
+
     boolean isOpen() {
         return group.status() != null;
     }

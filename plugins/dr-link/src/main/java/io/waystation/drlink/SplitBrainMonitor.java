@@ -22,7 +22,8 @@ final class SplitBrainMonitor {
     void step(SiteStatus own) {
         long nowNs = System.nanoTime();
         LinkOptions options = context.options();
-        SiteStatus peer = context.peer().map(ReplicaView::status).orElse(null);
+        SiteStatus peer =
+                context.peer().filter(ReplicaView::isRecent).map(ReplicaView::status).orElse(null);
         if (!own.isMaster() || peer == null || !conflict(own, peer)) {
             agreedNs = nowNs;
             context.group().alarms().clear(KIND, options.peerSite());

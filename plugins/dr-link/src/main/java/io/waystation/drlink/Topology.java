@@ -3,6 +3,7 @@ package io.waystation.drlink;
 import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.SiteQuorum;
 import io.waystation.drlink.lease.Vote;
+import io.waystation.drlink.lease.VoteStore;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.drlink.protocol.NodeReport;
@@ -12,6 +13,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteEpoch;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
 final class Topology implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Topology.class);
     private static final long POLL_INTERVAL_MS = 250;
+    private static final long RECENT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     /**
      * Orders replicas by their commit position. A deposed master may still report itself as master,
@@ -182,6 +185,31 @@ final class Topology implements AutoCloseable {
                                                 .toList()));
     }
 
+    /** Returns whether a report that was requested at the given time is recent enough to act on. */
+    static boolean isRecent(long requestedNs) {
+        return System.nanoTime() - requestedNs < RECENT_NS;
+    }
+
+    /** Returns the recent reports of a site's nodes, or of the witness. */
+    List<NodeReport> recentReports(String site) {
+        return peersAt(site).flatMap(Peer::recentReport).toList();
+    }
+
+    /** Returns what the voters of a site, or the witness, have recently reported about an epoch. */
+    Stream<VoteStore.Promise> promises(String site, SiteEpoch epoch) {
+        return recentReports(site).stream()
+                .flatMap(report -> Stream.ofNullable(report.votes().get(epoch.logId())))
+                .filter(promise -> promise.epoch() == epoch.number());
+    }
+
+    /** Returns the highest position up to which a voter has ended synchronous periods, or -1. */
+    long waived(String mirrorSite, SiteEpoch epoch) {
+        return Stream.concat(promises(LinkOptions.WITNESS, epoch), promises(mirrorSite, epoch))
+                .mapToLong(VoteStore.Promise::waived)
+                .max()
+                .orElse(-1);
+    }
+
     /** Returns the witness, if one is configured. */
     Optional<RemoteNode> witness() {
         return peersAt(LinkOptions.WITNESS).findFirst().map(peer -> peer.remote);
@@ -191,7 +219,8 @@ final class Topology implements AutoCloseable {
         return peers.stream().filter(peer -> peer.site.equals(site));
     }
 
-    private Stream<ReplicaView> known(String site, GroupName group) {
+    /** Returns the last reports about a group's replicas at a site, including unreachable ones. */
+    Stream<ReplicaView> known(String site, GroupName group) {
         return peersAt(site)
                 .flatMap(Peer::replicaViews)
                 .filter(replica -> replica.group().name().equals(group));
@@ -280,6 +309,12 @@ final class Topology implements AutoCloseable {
                             .map(replica -> replica.group().name().value())
                             .sorted()
                             .toList());
+        }
+
+        synchronized Stream<NodeReport> recentReport() {
+            return failure.isEmpty() && isRecent(reportedNs)
+                    ? Stream.ofNullable(report)
+                    : Stream.empty();
         }
 
         synchronized String failure() {

@@ -29,9 +29,9 @@ public interface DisasterRecovery {
      *
      * @param mode the configured mode: {@code async} or {@code sync}
      * @param modeInForce what the primary does, or last reported: {@code async}; {@code
-     *     catching-up} while it already waits for a mirror that is not yet known to be complete;
-     *     {@code sync}; {@code refusing} while it refuses writes because the mirror is lost; or
-     *     {@code unknown}
+     *     catching-up} while it already waits for a mirror that is not yet known to be complete, or
+     *     until the voters of an automatic failover have recorded that; {@code sync}; {@code
+     *     refusing} while it refuses writes because the mirror is lost; or {@code unknown}
      * @param loss whether a failover now would lose acknowledged writes: {@code none}, which is
      *     reported only with proof, {@code some} or {@code unknown}
      * @param lostMessages the number of messages that the mirror lacked at the last contact if

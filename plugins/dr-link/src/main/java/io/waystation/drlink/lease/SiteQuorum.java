@@ -35,13 +35,9 @@ public record SiteQuorum(Member witness, List<Member> mirrorNodes) {
      * Requests that the voters revoke a site epoch. The mirror may be promoted if the result is
      * {@code ACCEPTED}. A dry-run ballot is sent first, so that a failure of just the witness or
      * just the inter-site link revokes nothing.
-     *
-     * @param bytes the data loss bound: a voter refuses if it has granted a higher write limit; see
-     *     {@link Ballot#bytes}
      */
-    public CompletableFuture<Vote> revoke(long logId, int epoch, long bytes) {
-        Ballot revoke = new Ballot(Ballot.Motion.REVOKE, logId, epoch, bytes);
-        return majority(new Ballot(Ballot.Motion.PROBE, logId, epoch, bytes))
+    public CompletableFuture<Vote> revoke(Ballot revoke) {
+        return majority(revoke.as(Ballot.Motion.PROBE))
                 .thenCompose(vote -> ifAccepted(vote, witness, revoke))
                 .thenCompose(vote -> ifAccepted(vote, this::majority, revoke));
     }

@@ -1,5 +1,6 @@
 package io.waystation.drlink.protocol;
 
+import io.waystation.drlink.sync.ModeReport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.site.MirrorSeed;
@@ -19,6 +20,7 @@ import java.util.List;
  * @param leaseLeftNs the remaining time of the site lease that this replica holds, or 0
  * @param problem a description of the link's current failure, or empty if there is none
  * @param seeding the progress of the replica's current or last snapshot download
+ * @param mode the mode of the link, if this replica is the primary site's master
  */
 public record GroupReport(
         GroupName name,
@@ -28,4 +30,5 @@ public record GroupReport(
         long lagMs,
         long leaseLeftNs,
         String problem,
-        SeedingProgress seeding) {}
+        SeedingProgress seeding,
+        ModeReport mode) {}

@@ -1,8 +1,10 @@
 package io.waystation.drlink.protocol;
 
 import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.lease.VoteStore;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
+import io.waystation.drlink.sync.ModeReport;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -20,6 +22,7 @@ import io.waystation.spi.site.SiteStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Encodes and decodes the values in link messages. Stateless and thread-safe. Each encoding method
@@ -44,10 +47,19 @@ public final class LinkCodec {
                 .number(ballot.logId())
                 .number(ballot.epoch())
                 .number(ballot.bytes());
+        if (ballot.isExtended()) {
+            out.number(ballot.leaseNs()).number(ballot.synchronousFrom()).number(ballot.position());
+        }
     }
 
     public static Ballot ballot(PacketReader in) {
-        return new Ballot(in.constant(Ballot.Motion.class), in.number(), in.integer(), in.number());
+        Ballot.Motion motion = in.constant(Ballot.Motion.class);
+        long logId = in.number();
+        int epoch = in.integer();
+        long bytes = in.number();
+        return in.hasMore()
+                ? new Ballot(motion, logId, epoch, bytes, in.number(), in.number(), in.number())
+                : new Ballot(motion, logId, epoch, bytes);
     }
 
     public static void putRead(PacketWriter out, LogSource.Read read) {
@@ -125,10 +137,18 @@ public final class LinkCodec {
                 .text(report.node().value())
                 .text(report.zone())
                 .flag(report.hasWitness())
-                .list(report.groups(), LinkCodec::putGroup)
-                .list(
-                        report.groups(),
-                        (to, group) -> to.section(fields -> putAdded(fields, group)));
+                .list(report.groups(), LinkCodec::putGroup);
+        if (report.knowsSync()) {
+            out.list(report.groups(), (to, group) -> to.section(fields -> putAdded(fields, group)));
+            out.list(
+                    report.votes().entrySet(),
+                    (to, vote) ->
+                            to.section(
+                                    fields ->
+                                            putPromise(
+                                                    fields.number(vote.getKey()),
+                                                    vote.getValue())));
+        }
     }
 
     static NodeReport report(PacketReader in) {
@@ -137,34 +157,73 @@ public final class LinkCodec {
         String zone = in.text();
         boolean hasWitness = in.flag();
         List<GroupReport> groups = in.list(LinkCodec::group);
-        if (in.hasMore()) {
-            List<PacketReader> sections = in.list(PacketReader::section);
-            Check.input(sections.size() == groups.size(), "Malformed link message");
-            for (int i = 0; i < groups.size(); i++) {
-                groups.set(i, withAdded(groups.get(i), sections.get(i)));
-            }
+        if (!in.hasMore()) {
+            return new NodeReport(site, node, zone, hasWitness, groups, false, Map.of());
         }
-        return new NodeReport(site, node, zone, hasWitness, groups);
+        List<PacketReader> sections = in.list(PacketReader::section);
+        Check.input(sections.size() == groups.size(), "Malformed link message");
+        List<GroupReport> extended =
+                IntStream.range(0, groups.size())
+                        .mapToObj(i -> withAdded(groups.get(i), sections.get(i)))
+                        .toList();
+        Map<Long, VoteStore.Promise> votes = new TreeMap<>();
+        in.list(PacketReader::section).forEach(vote -> votes.put(vote.number(), promise(vote)));
+        return new NodeReport(site, node, zone, hasWitness, extended, true, votes);
     }
 
     /** Encodes the fields of a group's report that the previous release does not have. */
     private static void putAdded(PacketWriter out, GroupReport group) {
+        SiteStatus status = group.status();
+        if (status != null) {
+            putPoint(out, status.exposed());
+            out.number(status.synchronousFrom()).number(status.heldMs());
+        }
         SeedingProgress seeding = group.seeding();
         out.number(seeding.reusedBytes())
                 .number(seeding.transferredBytes())
                 .number(seeding.totalBytes());
+        ModeReport mode = group.mode();
+        out.flag(mode.isSyncConfigured())
+                .text(mode.phase().name())
+                .number(mode.required())
+                .text(mode.reason());
     }
 
     private static GroupReport withAdded(GroupReport group, PacketReader in) {
+        SiteStatus status = group.status();
         return new GroupReport(
                 group.name(),
                 group.members(),
-                group.status(),
+                status == null
+                        ? null
+                        : new SiteStatus(
+                                status.role(),
+                                status.epoch(),
+                                status.committed(),
+                                status.isMaster(),
+                                status.obstacle(),
+                                status.address(),
+                                status.featureLevel(),
+                                point(in),
+                                in.number(),
+                                in.number()),
                 group.seed(),
                 group.lagMs(),
                 group.leaseLeftNs(),
                 group.problem(),
-                new SeedingProgress(in.number(), in.number(), in.number()));
+                new SeedingProgress(in.number(), in.number(), in.number()),
+                new ModeReport(
+                        in.flag(), in.constant(ModeReport.Phase.class), in.number(), in.text()));
+    }
+
+    private static void putPromise(PacketWriter out, VoteStore.Promise promise) {
+        out.number(promise.epoch()).flag(promise.isRevoked()).number(promise.bytesLimit());
+        out.number(promise.leaseNs()).number(promise.required()).number(promise.waived());
+    }
+
+    private static VoteStore.Promise promise(PacketReader in) {
+        return new VoteStore.Promise(
+                in.integer(), in.flag(), in.number(), in.number(), in.number(), in.number());
     }
 
     private static void putGroup(PacketWriter out, GroupReport group) {
@@ -190,7 +249,8 @@ public final class LinkCodec {
                 in.number(),
                 in.number(),
                 in.text(),
-                SeedingProgress.NONE);
+                SeedingProgress.NONE,
+                ModeReport.NONE);
     }
 
     private static void putStatus(PacketWriter out, SiteStatus status) {

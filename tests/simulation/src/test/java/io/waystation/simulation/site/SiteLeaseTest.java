@@ -66,6 +66,73 @@ class SiteLeaseTest {
                                                 .contains(violation)));
     }
 
+    @Test
+    void aSynchronousGroupLosesNothingWhileSettingsAndVotersChange() {
+        List<Boolean> promotions =
+                Seeds.run(
+                        SEEDS,
+                        seed -> {
+                            LeaseSimulation run = changing(seed, Bug.NONE);
+                            assertEquals(Set.of(), run.violations);
+                            return run.isPromoted;
+                        });
+        assertTrue(Collections.frequency(promotions, true) >= promotions.size() / 10);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({
+        "WAIVER_NOT_AWAITED,an acknowledged write is lost",
+        "LAST_BALLOT_WINS,an acknowledged write is lost",
+        "MIRROR_POSITION_NOT_CHECKED,an acknowledged write is lost",
+        "WITNESS_NOT_ASKED,an acknowledged write is lost",
+        "TAKEOVER_NOT_SUSPENDED,both sites write"
+    })
+    void aPlantedBugOfTheSynchronousModeIsFound(Bug bug, String violation) {
+        assertTrue(
+                LongStream.rangeClosed(1, 1_000)
+                        .anyMatch(seed -> changing(seed, bug).violations.contains(violation)));
+    }
+
+    private static LeaseSimulation changing(long seed, Bug bug) {
+        return new LeaseSimulation(seed, bug)
+                .synchronous(true)
+                .withRandomFaults()
+                .withRandomChanges()
+                .runSeconds(300);
+    }
+
+    @Test
+    void aMirrorThatWasLeftBehindTakesOverOnlyAfterItHasCaughtUp() {
+        LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).synchronous(true);
+        assertTrue(run.partition(NetworkLink.PRIMARY_MIRROR).runSeconds(5).unmirrored() > 0);
+        assertFalse(run.partition(NetworkLink.PRIMARY_WITNESS).runSeconds(60).isPromoted);
+        run.heal()
+                .runSeconds(30)
+                .partition(NetworkLink.PRIMARY_MIRROR, NetworkLink.PRIMARY_WITNESS);
+        assertTrue(run.runSeconds(30).isPromoted);
+        assertEquals(Set.of(), run.violations);
+    }
+
+    @Test
+    void aPrimaryThatRefusesWritesCanStillBeReplaced() {
+        LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).synchronous(false);
+        assertEquals(0, run.partition(NetworkLink.PRIMARY_MIRROR).runSeconds(60).unmirrored());
+        assertTrue(run.partition(NetworkLink.PRIMARY_WITNESS).runSeconds(30).isPromoted);
+        assertEquals(Set.of(), run.violations);
+    }
+
+    @Test
+    void voteFilesKeepTheirFormatOfLevel3(@TempDir Path directory) throws IOException {
+        VoteFiles files = new VoteFiles(directory);
+        VoteStore.Promise promise = new VoteStore.Promise(3, false, 99, 3_500_000_000L, 70, -1);
+        files.write(255, promise);
+        assertEquals("2 3 false 99 3500000000 70 -1\n", Files.readString(directory.resolve("ff")));
+        assertEquals(promise, files.read(255));
+        Files.writeString(directory.resolve("ff"), "2 3 false 99\n");
+        assertThrows(WaystationException.class, () -> files.read(255));
+    }
+
     @ParameterizedTest
     @EnumSource(NetworkLink.class)
     void oneLostConnectionChangesNothing(NetworkLink link) {

@@ -1,0 +1,173 @@
+package io.waystation.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.spi.site.DisasterRecovery;
+import io.waystation.spi.site.SiteRole;
+import io.waystation.wire.ResponseCode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The synchronous mode between two sites: its states, its status, and failovers. */
+@Tag("dr")
+@Tag("full")
+class SynchronousLinkTest {
+    @TempDir private Path directory;
+
+    @Test
+    void anIsolatedPrimaryIsReplacedWithoutLossAndItsSuccessorContinuesAlone() throws Exception {
+        try (TwoSites sites = start("single", "refuse", true)) {
+            Map<Long, String> sent = sites.a.send("before", 20);
+            sites.cut("a", "w");
+            sites.cut("a", "b");
+            sites.await("the failover", () -> sites.b.status().role() == SiteRole.PRIMARY);
+            sent.putAll(sites.b.send("alone", 5));
+            assertEquals(sent, sites.b.read());
+            sites.await("the alarm", () -> sites.b.alarms().contains("DR_NOT_SYNC"));
+            assertFalse(sites.b.state().protection().isLossless());
+
+            sites.heal();
+            awaitLossless(sites);
+            sites.await("the end of the alarm", () -> !sites.b.alarms().contains("DR_NOT_SYNC"));
+        }
+    }
+
+    @Test
+    void aMirrorThatWasLeftBehindTakesOverOnlyAfterItHasCaughtUp() throws Exception {
+        try (TwoSites sites = start("single", "continue", true)) {
+            sites.cut("a", "b");
+            Map<Long, String> sent = sites.a.send("alone", 5);
+            sites.await("the alarm", () -> sites.a.alarms().contains("DR_NOT_SYNC"));
+            assertEquals("async", sites.a.state().protection().modeInForce());
+            sites.cut("a", "w");
+            awaitRefusedTakeover(sites);
+
+            sites.heal();
+            awaitLossless(sites);
+            sites.a.stop();
+            sites.await("the failover", () -> sites.b.status().obstacle().isEmpty());
+            assertTrue(sites.b.read().entrySet().containsAll(sent.entrySet()));
+        }
+    }
+
+    @Test
+    void refusedWritesResumeWhenTheOperatorLeavesSyncWithoutTheMirror() throws Exception {
+        try (TwoSites sites = start("single", "refuse", true)) {
+            sites.a.send("before", 1);
+            sites.cut("a", "b");
+            sites.await("the alarm", () -> sites.a.alarms().contains("DR_WRITES_REFUSED"));
+            assertNotEquals(ResponseCode.SUCCESS, sites.a.trySend("refused").code());
+            assertEquals("refusing", sites.a.state().protection().modeInForce());
+            sites.await("the witness's proof", () -> sites.b.state().protection().isLossless());
+            assertEquals(0, sites.b.link().previewFailover(LinkedSite.GROUP, "b").lostMessages());
+
+            sites.a.configure("mode", "async");
+            sites.a.send("alone", 5);
+            sites.a.stop();
+            awaitRefusedTakeover(sites);
+            assertTrue(sites.b.link().failover(LinkedSite.GROUP, "b").changed());
+        }
+    }
+
+    @Test
+    void aPrimaryWithoutVotersDoesNotContinueAlone() throws Exception {
+        try (TwoSites sites = start("single", "continue", true)) {
+            sites.configure("leaseMs", 10_000);
+            Map<Long, String> sent = sites.a.send("before", 1);
+            sites.cut("a", "w");
+            sites.cut("a", "b");
+            sites.await(
+                    "the attempt",
+                    () -> sites.a.state().protection().detail().contains("has recorded that"));
+            assertNotEquals(ResponseCode.SUCCESS, sites.a.trySend("unrecorded").code());
+            assertTrue(sites.a.status().isSynchronous());
+            sites.await("the failover", () -> sites.b.status().obstacle().isEmpty());
+            assertEquals(sent, sites.b.read());
+        }
+    }
+
+    @Test
+    void theModeSurvivesElectionsAndASwitchover() throws Exception {
+        try (TwoSites sites = start("sync", "refuse", true)) {
+            Map<Long, String> sent = sites.a.send("first", 5);
+            sites.a.stop(sites.a.master());
+            sent.putAll(sites.a.send("second", 5));
+            sites.b.stop(sites.b.master());
+            sent.putAll(sites.a.send("third", 5));
+            awaitLossless(sites);
+            assertEquals(1, sites.a.state().epoch());
+
+            sites.a.link().switchover(LinkedSite.GROUP, "b");
+            assertTrue(sites.b.status().isSynchronous());
+            sent.putAll(sites.b.send("fourth", 5));
+            sites.cut("a", "b");
+            sites.await(
+                    "the witness's proof",
+                    () -> sites.a.state().protection().detail().startsWith("The witness confirms"));
+            sites.b.stop();
+            sites.await("the failover", () -> sites.a.status().obstacle().isEmpty());
+            assertTrue(sites.a.read().entrySet().containsAll(sent.entrySet()));
+        }
+    }
+
+    @Test
+    void withoutAWitnessTheLossIsUnknownOnceThePrimaryIsGone() throws Exception {
+        try (TwoSites sites = start("single", "continue", false)) {
+            Map<Long, String> sent = sites.a.send("before", 5);
+            sites.a.stop();
+            DisasterRecovery.Protection protection = sites.b.state().protection();
+            assertEquals("unknown", protection.loss());
+            assertTrue(protection.detail().contains("Without a witness"), protection.detail());
+            sites.b.link().failover(LinkedSite.GROUP, "b");
+            assertEquals(sent, sites.b.read());
+        }
+    }
+
+    private TwoSites start(String strategy, String mirrorLoss, boolean hasWitness)
+            throws IOException {
+        TwoSites sites = new TwoSites(directory, strategy, strategy);
+        sites.configure("mode", "sync");
+        sites.configure("mirrorLoss", mirrorLoss);
+        sites.configure("mirrorTimeoutMs", 1_500);
+        if (hasWitness) {
+            sites.addWitness();
+        }
+        sites.start();
+        awaitLossless(sites);
+        return sites;
+    }
+
+    private static void awaitLossless(TwoSites sites) {
+        for (LinkedSite site : List.of(sites.a, sites.b)) {
+            sites.await(
+                    "the mode sync at " + site.name,
+                    () -> {
+                        DisasterRecovery.Protection protection = site.state().protection();
+                        return protection.isLossless() && protection.modeInForce().equals("sync");
+                    });
+        }
+    }
+
+    private static void awaitRefusedTakeover(TwoSites sites) {
+        sites.await(
+                "the refusal",
+                () -> sites.b.state().detail().contains("cannot fail over: its mode is sync"));
+        assertEquals(SiteRole.MIRROR, sites.b.status().role());
+        assertEquals("unknown", sites.b.state().protection().loss());
+        DisasterRecovery.FailoverPreview preview =
+                sites.b.link().previewFailover(LinkedSite.GROUP, "b");
+        assertTrue(
+                preview.detail().startsWith("The failover may lose acknowledged messages"),
+                preview.detail());
+    }
+}
