@@ -86,11 +86,12 @@ final class SiteFaults {
         }
     }
 
-    /** Returns whether a fault leaves a group without the mirror that it needs for writing. */
+    /**
+     * Returns whether a fault leaves a primary without the mirror that it needs for writing. A site
+     * that has taken over writes without one.
+     */
     boolean stopsWrites(Fault fault) {
-        return cluster.plan().refusesWithoutMirror()
-                && fault != Fault.SWITCHOVER
-                && fault != Fault.WITNESS_CUT;
+        return fault == Fault.LINK_CUT && cluster.plan().refusesWithoutMirror();
     }
 
     /**

@@ -21,13 +21,12 @@ record LinkProbe(ClusterFile cluster) {
                     return "the link of %s is %s. %s"
                             .formatted(link.path("group").asText(), state, detail);
                 }
-                JsonNode protection = link.path("protection");
-                if (protection.path("mode").asText().equals("sync")
-                        && !protection.path("modeInForce").asText().equals("sync")) {
-                    return "the link of %s is not synchronous yet. %s"
-                            .formatted(
-                                    link.path("group").asText(),
-                                    protection.path("detail").asText());
+                String mode = link.path("modeInForce").asText();
+                String loss = link.path("failoverLoss").asText();
+                if (link.path("mode").asText().equals("sync")
+                        && !(mode.equals("sync") && loss.equals("none"))) {
+                    return "the sync link of %s is in mode %s, and the loss of a failover is %s"
+                            .formatted(link.path("group").asText(), mode, loss);
                 }
             }
             return links.size() < cluster.plan().groups() ? "not all groups are linked yet" : "";

@@ -125,7 +125,7 @@ final class Deployment implements AutoCloseable {
         }
         try (ApiClient api = api(first)) {
             JsonNode link = api.get("/dr").get(0);
-            if (!link.at("/protection/modeInForce").asText().equals("sync")) {
+            if (!link.path("modeInForce").asText().equals("sync")) {
                 throw new IllegalStateException("The link is not synchronous: " + link);
             }
         }
