@@ -58,6 +58,8 @@ import io.waystation.management.resilience.Resilience;
 import io.waystation.management.retention.RetentionActions;
 import io.waystation.management.rpc.NodeCalls;
 import io.waystation.management.setup.NodeSetup;
+import io.waystation.management.site.LocalSite;
+import io.waystation.management.site.SiteChanges;
 import io.waystation.management.site.SitePairing;
 import io.waystation.management.site.Sites;
 import io.waystation.management.state.Controller;
@@ -67,6 +69,7 @@ import io.waystation.management.tls.TlsActions;
 import io.waystation.management.topology.GroupLifecycle;
 import io.waystation.management.topology.NodeLifecycle;
 import io.waystation.management.topology.TopologyAccess;
+import io.waystation.management.transfer.SiteSettings;
 import io.waystation.management.upgrade.RollingUpgrades;
 import io.waystation.management.upgrade.Upgrades;
 import io.waystation.spi.cluster.ClusterUpgrade;
@@ -105,6 +108,7 @@ public final class Operator {
     private final Quarantines quarantines;
     private final Sites sites;
     private final SitePairing pairing;
+    private final SiteChanges siteChanges;
     private final Topics topics;
     private final ConsumerGroups groups;
     private final Messages messages;
@@ -170,10 +174,9 @@ public final class Operator {
         pairing =
                 new SitePairing(
                         context,
-                        parts.nodeCalls(),
-                        () -> parts.self().addresses().keySet(),
-                        () -> brokerGroups.list().stream().map(BrokerGroup::name).toList(),
-                        parts.data());
+                        parts.localSite(),
+                        () -> brokerGroups.list().stream().map(BrokerGroup::name).toList());
+        siteChanges = new SiteChanges(context, parts.localSite());
         topics = new Topics(context, cluster, reader, zones);
         groups = new ConsumerGroups(context, cluster);
         messages = new Messages(context, cluster);
@@ -223,6 +226,20 @@ public final class Operator {
         /** Returns the node's own plugin directory. */
         Path pluginDirectory() {
             return data.resolveSibling("plugins");
+        }
+
+        LocalSite localSite() {
+            return new LocalSite(
+                    container,
+                    nodeCalls,
+                    data,
+                    change ->
+                            guard.record(
+                                    SiteSettings.AUTHOR,
+                                    "automatic",
+                                    "FOLLOW_SITE",
+                                    change,
+                                    ActionGuard.DONE));
         }
 
         Path logDirectory() {
@@ -336,6 +353,10 @@ public final class Operator {
 
     public Sites sites() {
         return sites;
+    }
+
+    public SiteChanges siteChanges() {
+        return siteChanges;
     }
 
     public SitePairing pairing() {

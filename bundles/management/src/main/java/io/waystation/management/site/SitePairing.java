@@ -8,57 +8,50 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
-import io.waystation.management.rpc.NodeCalls;
-import io.waystation.management.rpc.TokenCipher;
-import io.waystation.spi.WaystationException;
-import io.waystation.spi.tls.CertificateIssuer;
+import io.waystation.management.site.SiteLedger.Entry;
+import io.waystation.management.site.SiteOverview.State;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteKeys;
+import io.waystation.spi.site.SiteMessenger;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Pairs two clusters as disaster-recovery sites by means of a pairing token. Each step of the
- * pairing configures all nodes of one site, takes effect when they restart, and can be repeated.
- * Thread-safe.
+ * Pairs two running clusters as disaster-recovery sites: the primary creates a token, and the
+ * mirror and the witness join with it. {@link SiteChanges#unpair} cancels a pairing. Thread-safe;
+ * methods block.
  */
 public final class SitePairing {
     public static final Action PAIR_SITES =
             Action.of("PAIR_SITES", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
 
-    private static final int KEY_DAYS = 3_650;
-
     private final ActionContext context;
-    private final NodeCalls calls;
-    private final Supplier<Set<String>> nodes;
+    private final LocalSite local;
     private final Supplier<List<String>> knownGroups;
-    private final Path data;
+    private final FilePairing files;
 
-    /**
-     * The result of starting a pairing: the token to enter at the other site. It is shown only
-     * once.
-     */
+    /** The token to enter at the other site or the witness. It contains the link's private key. */
     public record CreatedPairing(String token) {}
 
     /**
-     * The result of applying a pairing token: this cluster's site name and the nodes that must be
-     * restarted.
+     * The result of applying a pairing token.
+     *
+     * @param site this cluster's site name
+     * @param restart the nodes that must be restarted; empty unless the token is from a cluster
+     *     whose upgrade is not finalized
      */
     public record JoinedSite(String site, List<String> restart) {}
 
-    public SitePairing(
-            ActionContext context,
-            NodeCalls calls,
-            Supplier<Set<String>> nodes,
-            Supplier<List<String>> knownGroups,
-            Path data) {
+    public SitePairing(ActionContext context, LocalSite local, Supplier<List<String>> knownGroups) {
         this.context = context;
-        this.calls = calls;
-        this.nodes = nodes;
+        this.local = local;
         this.knownGroups = knownGroups;
-        this.data = data;
+        this.files = new FilePairing(local, knownGroups);
     }
 
     /** Returns the broker groups that can be mirrored. */
@@ -66,11 +59,21 @@ public final class SitePairing {
         return context.preview(PAIR_SITES, knownGroups);
     }
 
+    /** Starts a pairing with the default mode. */
+    public CreatedPairing pair(
+            String site, String mirror, String mirrorNodes, String groups, String witness) {
+        return pair(site, mirror, mirrorNodes, groups, witness, "", "");
+    }
+
     /**
-     * Makes this cluster the primary site.
+     * Makes this cluster the primary site. It only opens its link port until the mirror joins, and
+     * uses the witness only once that has joined too. Repeating it replaces an unused token.
      *
-     * @param mirrorNodes the {@code host:port} of each mirror node's link port, separated by commas
+     * @param mirrorNodes the link addresses of the mirror's nodes, separated by commas. Unless all
+     *     are given, those that the mirror reports are used
      * @param groups the groups to mirror, separated by commas; empty for all
+     * @param mode the value of {@code dr.mode}; empty for the default
+     * @param mirrorLoss the value of {@code dr.mirrorLoss}; empty for the default
      */
     @Endpoint(
             route = "POST /dr/pair",
@@ -81,40 +84,181 @@ public final class SitePairing {
     public CreatedPairing pair(
             String site,
             String mirror,
-            String mirrorNodes,
+            @Default("") String mirrorNodes,
             @Default("") String groups,
-            @Default("") String witness) {
+            @Default("") String witness,
+            @Default("") String mode,
+            @Default("") String mirrorLoss) {
         return context.apply(
                 PAIR_SITES,
-                new Change(site, "", "mirror " + mirror + " at " + mirrorNodes),
+                new Change(
+                        site,
+                        "",
+                        "mirror " + mirror + (mirrorNodes.isBlank() ? "" : " at " + mirrorNodes)),
                 () -> {
-                    require(!site.equals(LinkSetup.WITNESS), "The name 'witness' is reserved");
-                    requireGroups(split(groups));
-                    List<LinkSetup.Description> own = describe(site);
-                    List<String> all =
-                            Stream.concat(
-                                            own.stream().map(node -> site + "@" + node.address()),
-                                            split(mirrorNodes).stream()
-                                                    .map(address -> mirror + "@" + address))
-                                    .toList();
-                    PairingToken token =
-                            new PairingToken(
-                                    own.getFirst().cluster(),
-                                    site,
-                                    mirror,
-                                    all,
-                                    split(groups),
-                                    witness,
-                                    newKey());
-                    JoinedSite unused = configure(site, token);
-                    return new CreatedPairing(token.encode());
+                    require(
+                            !site.equals(LinkSetup.WITNESS) && !mirror.equals(LinkSetup.WITNESS),
+                            "The name 'witness' is reserved");
+                    require(
+                            !site.isBlank() && !mirror.isBlank() && !site.equals(mirror),
+                            "Give the two sites different names");
+                    List<String> addresses = Addresses.split(Addresses.withPorts(mirrorNodes));
+                    files.requireGroups(Addresses.split(groups));
+                    if (!local.isChangeable()) {
+                        require(
+                                !addresses.isEmpty() && mode.isEmpty() && mirrorLoss.isEmpty(),
+                                "Until the upgrade is finalized, pairing needs all mirror nodes and"
+                                        + " has no mode. Run 'waystation cluster finalize-upgrade'"
+                                        + " first");
+                        return new CreatedPairing(
+                                files.pair(
+                                        site,
+                                        mirror,
+                                        addresses,
+                                        Addresses.split(groups),
+                                        Addresses.withPorts(witness)));
+                    }
+                    Map<String, String> settings =
+                            Map.of(
+                                    SiteConfiguration.SITE, site,
+                                    SiteConfiguration.PRIMARY, site,
+                                    SiteConfiguration.GROUPS,
+                                            String.join(",", Addresses.split(groups)),
+                                    SiteConfiguration.MODE, mode,
+                                    SiteConfiguration.MIRROR_LOSS, mirrorLoss);
+                    return invite(settings, mirror, addresses, Addresses.withPorts(witness));
                 });
     }
 
+    private CreatedPairing invite(
+            Map<String, String> settings, String mirror, List<String> mirrorNodes, String witness) {
+        SiteMessenger unusedPlugin = local.messenger();
+        SiteReport own = local.report(local.refresh());
+        require(
+                own.lagging().isEmpty(),
+                "Pairing needs all nodes, but " + own.lagging() + " do not respond. Start them");
+        String site = Objects.requireNonNull(settings.get(SiteConfiguration.SITE));
+        SiteKeys keys = SiteKeys.of(local.newKey());
+        // Check the names and addresses now, although they are stored only when the mirror joins.
+        String nodes =
+                Addresses.ofSite(site, List.copyOf(own.nodes().values()))
+                        + ","
+                        + Addresses.ofSite(
+                                mirror,
+                                mirrorNodes.isEmpty() ? List.of("mirror.invalid:1") : mirrorNodes);
+        var unusedValid =
+                LocalSite.translate(
+                        () ->
+                                SiteConfiguration.NONE
+                                        .withKeys(keys)
+                                        .with(settings)
+                                        .with(SiteConfiguration.SITE, mirror)
+                                        .with(
+                                                Map.of(
+                                                        SiteConfiguration.NODES,
+                                                        nodes,
+                                                        SiteConfiguration.WITNESS,
+                                                        witness))
+                                        .validated());
+        return token(
+                local.update(
+                        current -> {
+                            require(
+                                    current.site().isEmpty() || current.site().equals(site),
+                                    "This cluster is site "
+                                            + current.site()
+                                            + ", and a site's name cannot change");
+                            require(
+                                    current.state() != State.PAIRED,
+                                    "This site is already paired with site "
+                                            + current.otherSite()
+                                            + ". Change it with 'waystation dr set', or run"
+                                            + " 'waystation dr unpair' first");
+                            boolean hadName =
+                                    current.invitation()
+                                            .map(SiteLedger.Invitation::hadName)
+                                            .orElse(!current.site().isEmpty());
+                            SiteLedger next =
+                                    new SiteLedger(
+                                                    current.configuration()
+                                                            .unpaired()
+                                                            .with(settings)
+                                                            .withKeys(keys)
+                                                            .withPairingId(
+                                                                    UUID.randomUUID().toString()))
+                                            .with(
+                                                    Entry.INVITATION,
+                                                    new SiteLedger.Invitation(
+                                                            mirror, mirrorNodes, hadName));
+                            return witness.isEmpty()
+                                    ? next
+                                    : next.adopt(
+                                            SiteChange.NONE.propose(
+                                                    site,
+                                                    SiteChange.Kind.SETTINGS,
+                                                    Map.of(SiteConfiguration.WITNESS, witness)));
+                        }));
+    }
+
     /**
-     * Applies a pairing token, which makes this cluster the mirror site or this node the
-     * disaster-recovery witness.
+     * Returns another token. Until the mirror has joined, it has a new key, and the earlier token
+     * stops working. Afterwards it is for the witness only, for example one that has lost its disk.
      */
+    @Endpoint(
+            route = "POST /dr/token",
+            action = "PAIR_SITES",
+            summary = "Replaces an unused pairing token, or returns a token for the witness")
+    public CreatedPairing reissue() {
+        return context.apply(
+                PAIR_SITES,
+                new Change("token", "", "reissued"),
+                () -> {
+                    SiteLedger ledger = local.refresh();
+                    if (ledger.state() == State.PAIRING) {
+                        SiteKeys keys = SiteKeys.of(local.newKey());
+                        ledger =
+                                local.update(
+                                        site ->
+                                                site.state() == State.PAIRING
+                                                        ? new SiteLedger(
+                                                                site.configuration().withKeys(keys))
+                                                        : site);
+                    }
+                    require(
+                            ledger.state() == State.PAIRING
+                                    || ledger.change()
+                                            .newWitness()
+                                            .or(ledger.configuration()::witness)
+                                            .isPresent(),
+                            "No mirror or witness needs a token. Start with 'waystation dr pair' or"
+                                    + " 'waystation dr set witness=HOST'");
+                    return token(ledger);
+                });
+    }
+
+    private CreatedPairing token(SiteLedger ledger) {
+        return new CreatedPairing(SiteToken.of(local, ledger).encode());
+    }
+
+    /** Previews {@link #join}. The plan is empty for a token that takes effect at a restart. */
+    @Endpoint(
+            route = "POST /dr/join/preview",
+            action = "PAIR_SITES",
+            summary = "Previews what a pairing token does to this cluster")
+    public SitePlan previewJoin(String token, @Default("false") boolean asWitness) {
+        return context.preview(
+                PAIR_SITES,
+                () -> {
+                    Optional<SiteToken> parsed = SiteToken.parse(token);
+                    if (parsed.isEmpty()) {
+                        PairingToken unusedValid = PairingToken.parse(token);
+                        return new SitePlan(List.of(), List.of());
+                    }
+                    return new SiteJoin(local, parsed.get(), asWitness).plan();
+                });
+    }
+
+    /** Makes this cluster the mirror site, or this node the witness. It can be repeated. */
     @Endpoint(
             route = "POST /dr/join",
             action = "PAIR_SITES",
@@ -124,86 +268,23 @@ public final class SitePairing {
                 PAIR_SITES,
                 new Change(asWitness ? LinkSetup.WITNESS : "mirror", "", ""),
                 () -> {
-                    PairingToken parsed = PairingToken.parse(token);
-                    String site = asWitness ? LinkSetup.WITNESS : parsed.mirror();
-                    List<LinkSetup.Description> own = describe(site);
-                    if (asWitness) {
-                        require(
-                                !parsed.witness().isEmpty() && own.size() == 1,
-                                "The token must name a witness, and the witness must be a"
-                                        + " standalone node");
-                    } else {
-                        checkMirror(parsed, own);
+                    Optional<SiteToken> parsed = SiteToken.parse(token);
+                    if (parsed.isEmpty()) {
+                        return files.join(PairingToken.parse(token), asWitness);
                     }
-                    return configure(site, parsed);
+                    SiteJoin join = new SiteJoin(local, parsed.get(), asWitness);
+                    join.run();
+                    return new JoinedSite(join.site(), List.of());
                 });
     }
 
-    private void checkMirror(PairingToken token, List<LinkSetup.Description> own) {
-        require(
-                own.getFirst().cluster().equals(token.cluster()),
-                "Set cluster.name to " + token.cluster() + ", as at the primary site");
-        List<String> named =
-                token.nodes().stream()
-                        .filter(node -> node.startsWith(token.mirror() + "@"))
-                        .toList();
-        require(
-                named.size() == own.size(),
-                "The token names the mirror nodes "
-                        + named
-                        + ", but this cluster has "
-                        + own.stream().map(LinkSetup.Description::address).toList());
-        requireGroups(token.groups());
-    }
-
-    private void requireGroups(List<String> chosen) {
-        List<String> known = chosen.isEmpty() ? chosen : knownGroups.get();
-        require(
-                known.containsAll(chosen),
-                "The link needs the broker groups " + chosen + ", but this cluster has " + known);
-    }
-
-    /**
-     * Reads the link settings of all nodes. It fails, before anything is written, if a node is
-     * unreachable or belongs to another site.
-     */
-    private List<LinkSetup.Description> describe(String site) {
-        List<LinkSetup.Description> all =
-                nodes.get().stream()
-                        .sorted()
-                        .map(node -> calls.call(node, LinkSetup.DESCRIBE, site))
-                        .toList();
-        all.forEach(
-                node ->
-                        require(
-                                node.site().isEmpty() || node.site().equals(site),
-                                "This cluster is site "
-                                        + node.site()
-                                        + ", and a site's name cannot change"));
-        return all;
-    }
-
-    private JoinedSite configure(String site, PairingToken token) {
-        List<String> all = nodes.get().stream().sorted().toList();
-        for (String node : all) {
-            TokenCipher.Sealed sealed =
-                    TokenCipher.seal(token.encode(), calls.call(node, LinkSetup.PUBLIC_KEY, site));
-            LinkSetup.Description unused =
-                    calls.call(node, LinkSetup.CONFIGURE, new LinkSetup.Assignment(site, sealed));
-        }
-        return new JoinedSite(site, all);
-    }
-
-    private String newKey() {
-        try {
-            return new CertificateIssuer(data).selfSigned("dr-link", List.of(), KEY_DAYS).pem();
-        } catch (WaystationException e) {
-            throw new ManagementException(Reason.FAILED, String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static List<String> split(String list) {
-        return Stream.of(list.split("[,\\s]+", -1)).filter(entry -> !entry.isEmpty()).toList();
+    /** Returns how far the pairing has come, as observed now. */
+    @Endpoint(
+            route = "GET /dr/progress",
+            action = "SEE_SITES",
+            summary = "Returns the steps of the pairing, up to mirroring")
+    public PairingProgress progress() {
+        return context.read(Sites.SEE_SITES, new PairingObserver(local)::progress);
     }
 
     private static void require(boolean condition, String message) {

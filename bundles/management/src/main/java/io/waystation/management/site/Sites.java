@@ -244,6 +244,11 @@ public final class Sites {
                                                 name -> procedure.apply(link, name))));
     }
 
+    /** Makes a site the primary of all groups, without an audit record of its own. */
+    static void failOverAll(DisasterRecovery link, String site) {
+        List<Report> unused = forEach(groups(link.status(), ""), name -> link.failover(name, site));
+    }
+
     private static List<GroupName> groups(
             List<DisasterRecovery.LinkState> links, String requested) {
         List<GroupName> groups =

@@ -8,6 +8,7 @@ import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.Role;
 import io.waystation.management.connect.Cluster;
+import io.waystation.management.connect.GroupReader;
 import io.waystation.management.connect.Replica;
 import io.waystation.management.jms.JmsManagement;
 import io.waystation.management.messaging.Topics;
@@ -90,6 +91,31 @@ public final class GroupLifecycle {
                 });
     }
 
+    /**
+     * Creates this site's copy of a group that the other disaster-recovery site has. It gets the
+     * default placement and the strategy of this site's first group, because each site has its own
+     * nodes and zones. Does not wait for its master. A failed precondition is not audited, because
+     * the caller retries.
+     */
+    public void createCopy(String name) {
+        String strategy =
+                TopologyReport.of(access.state(), access::isReachable).groups().stream()
+                        .map(TopologyReport.GroupEntry::strategy)
+                        .filter(each -> !each.equals("single"))
+                        .findFirst()
+                        .orElse("sync");
+        PlannedChange change =
+                context.preview(
+                        CREATE_BROKER_GROUP,
+                        () -> placement().create(name, List.of(), strategy, 0));
+        TopologyPlan unusedPlan = change.plan().checked();
+        TopologyPlan unused =
+                context.apply(
+                        CREATE_BROKER_GROUP,
+                        new Change(name, "", "strategy=" + strategy + ", to follow the other site"),
+                        () -> change.submit(access));
+    }
+
     @Endpoint(
             route = "GET /broker-groups/{name}/spread-topics",
             action = "SPREAD_TOPICS",
@@ -161,14 +187,16 @@ public final class GroupLifecycle {
     }
 
     private boolean isWritable(String name) {
-        return access.reader().read().groups().stream()
-                .filter(
-                        group ->
-                                group.name().equals(name)
-                                        && group.inSync().size()
-                                                >= Math.min(2, group.members().size()))
-                .flatMap(group -> group.replicas().stream())
-                .anyMatch(replica -> replica.state() == Replica.State.MASTER);
+        GroupReader.Reading reading = access.reader().read();
+        // At a disaster-recovery mirror, the master in the routes is a node of the other site.
+        return reading.replicas().getOrDefault(name, List.of()).stream()
+                        .anyMatch(replica -> replica.state() == Replica.State.MASTER)
+                && reading.groups().stream()
+                        .anyMatch(
+                                group ->
+                                        group.name().equals(name)
+                                                && group.inSync().size()
+                                                        >= Math.min(2, group.members().size()));
     }
 
     private GroupDefinition definition(String name) {

@@ -17,17 +17,27 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /** The {@code waystation dr} command and its subcommands. */
 @Command(
         name = "dr",
-        description = "Shows the link between two sites, and moves the primary role between them.",
+        description =
+                "Pairs two sites, changes their link, and moves the primary role between them.",
         subcommands = {
             DrCommand.Pair.class,
             DrCommand.Join.class,
+            DrChangeCommands.Progress.class,
+            DrChangeCommands.Token.class,
             DrCommand.Status.class,
+            DrChangeCommands.Settings.class,
+            DrChangeCommands.Set.class,
+            DrChangeCommands.Cancel.class,
+            DrChangeCommands.RotateKey.class,
+            DrChangeCommands.ContinueAlone.class,
+            DrChangeCommands.Unpair.class,
             DrCommand.Switchover.class,
             DrCommand.Failover.class,
             DrCommand.Reseed.class
@@ -195,8 +205,8 @@ public final class DrCommand extends CommandGroup {
         @Option(
                 names = "--mirror-nodes",
                 paramLabel = "HOST:PORT,...",
-                required = true,
-                description = "The dr.port of each mirror node.")
+                description =
+                        "The dr.port of each mirror node, if not the address that it reports.")
         private String mirrorNodes = "";
 
         @Option(
@@ -211,11 +221,19 @@ public final class DrCommand extends CommandGroup {
                 description = "The witness, for automatic failover.")
         private String witness = "";
 
+        @Option(names = "--mode", paramLabel = "async|sync", description = "The value of dr.mode.")
+        private String mode = "";
+
+        @Option(
+                names = "--mirror-loss",
+                paramLabel = "refuse|continue",
+                description = "The value of dr.mirrorLoss.")
+        private String mirrorLoss = "";
+
         @Override
         public void run(ApiClient client) {
-            JsonNode created =
-                    client.post(
-                            "/dr/pair",
+            Map<String, String> body =
+                    new HashMap<>(
                             Map.of(
                                     "site",
                                     site,
@@ -227,6 +245,11 @@ public final class DrCommand extends CommandGroup {
                                     groups,
                                     "witness",
                                     witness));
+            // A node of the previous release rejects these fields.
+            if (!mode.isEmpty() || !mirrorLoss.isEmpty()) {
+                body.putAll(Map.of("mode", mode, "mirrorLoss", mirrorLoss));
+            }
+            JsonNode created = client.post("/dr/pair", body);
             out().println(isJson() ? created.toString() : created.path("token").asText());
             out().flush();
             err().println("Next, run 'waystation dr join' with this token at the mirror site.");
@@ -235,9 +258,7 @@ public final class DrCommand extends CommandGroup {
 
     @Command(
             name = "join",
-            description =
-                    "Configures this cluster as the mirror site from its next restart on. Requires"
-                            + " an administrator.")
+            description = "Configures this cluster as the mirror site. Requires an administrator.")
     static final class Join extends ConsoleCommand {
         @Parameters(paramLabel = "FILE", description = "File with the token from 'dr pair'.")
         private Path file = Path.of("");
@@ -247,16 +268,26 @@ public final class DrCommand extends CommandGroup {
                 description = "Configures this node as the witness instead.")
         private boolean asWitness;
 
+        @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
+        private boolean isDryRun;
+
         @Override
         public void run(ApiClient client) {
             try {
-                printOne(
-                        client.post(
-                                "/dr/join",
-                                Map.of("token", Files.readString(file), "asWitness", asWitness)),
-                        "site",
-                        "restart");
-                err().println("Next, restart these nodes, then the nodes of the primary site.");
+                Map<String, ?> body =
+                        Map.of("token", Files.readString(file), "asWitness", asWitness);
+                if (isDryRun) {
+                    DrChangeCommands.printPlan(this, client.post("/dr/join/preview", body));
+                    return;
+                }
+                JsonNode joined = client.post("/dr/join", body);
+                printOne(joined, "site", "restart");
+                err().println(
+                                joined.path("restart").isEmpty()
+                                        ? "Next, run 'waystation dr progress --wait' at either"
+                                                + " site."
+                                        : "Next, restart these nodes, then the nodes of the primary"
+                                                + " site.");
             } catch (IOException e) {
                 throw new StartException("Cannot read the token: " + FileErrors.describe(e), e);
             }

@@ -1,0 +1,148 @@
+package io.waystation.management.service;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.auth.Session;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.site.LocalSite;
+import io.waystation.management.site.SiteAgent;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.spi.site.SiteMessageHandler;
+import io.waystation.spi.topology.ClusterTopology;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs this node's {@link SiteAgent}, with or without a console. It starts no thread, and does not
+ * activate the management service, until the node has a key for the link.
+ */
+@Component(
+        service = SiteMessageHandler.class,
+        immediate = true,
+        configurationPid = "io.waystation.node",
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class SiteService implements SiteMessageHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(SiteService.class);
+
+    private static final long CHANGE_INTERVAL_MS = 200;
+    private static final long FOLLOW_INTERVAL_MS = 1_000;
+    private static final long CLOSE_S_MAX = 2;
+
+    private final BundleContext context;
+    private final ServiceReference<Management> reference;
+    private final SiteConfigurations.Subscription subscription;
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(
+                    2, task -> Thread.ofPlatform().daemon().name("sites").unstarted(task));
+
+    private volatile @Nullable SiteAgent agent;
+    private boolean isStarted;
+
+    /** The node settings that this component reads. */
+    public @interface Settings {
+        int dr_port();
+    }
+
+    @Activate
+    public SiteService(
+            Settings settings,
+            BundleContext context,
+            @Reference ServiceReference<Management> reference,
+            @Reference SiteConfigurations configurations,
+            @Reference ClusterTopology topology,
+            @Reference NodeCalls calls) {
+        this.context = context;
+        this.reference = reference;
+        LocalSite.serve(
+                calls,
+                configurations,
+                topology.self().endpoints().host() + ":" + settings.dr_port());
+        subscription = configurations.subscribe("the changes of the sites", this::startIfLinked);
+    }
+
+    private synchronized void startIfLinked(SiteConfiguration configuration) {
+        if (!isStarted && !configuration.keys().isEmpty()) {
+            isStarted = true;
+            repeat(CHANGE_INTERVAL_MS, SiteAgent::stepChange);
+            repeat(FOLLOW_INTERVAL_MS, SiteAgent::stepFollowers);
+        }
+    }
+
+    private void repeat(long intervalMs, Consumer<SiteAgent> step) {
+        Future<?> unused =
+                threads.scheduleWithFixedDelay(
+                        () -> run(step), 0, intervalMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void run(Consumer<SiteAgent> step) {
+        try {
+            step.accept(agent());
+        } catch (ManagementException | WaystationException e) {
+            LOG.debug("Work between the sites will be retried: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            if (!threads.isShutdown()) {
+                LOG.error("Work between the sites failed", e);
+            }
+        }
+    }
+
+    @Override
+    public String handle(String message) {
+        return agent().handle(message);
+    }
+
+    private SiteAgent agent() {
+        SiteAgent known = agent;
+        if (known != null) {
+            return known;
+        }
+        Management management = context.getService(reference);
+        if (management == null) {
+            throw new WaystationException(
+                    WaystationException.Category.RETRY, "The node is starting");
+        }
+        Operator.Parts parts = management.parts();
+        SiteAgent created = new SiteAgent(parts.localSite(), group -> createGroup(parts, group));
+        agent = created;
+        return created;
+    }
+
+    private static void createGroup(Operator.Parts parts, String group) {
+        Session session = parts.sessions().beginLocal("automatic");
+        try {
+            new Operator(session, parts).groupLifecycle().createCopy(group);
+        } finally {
+            parts.sessions().end(session);
+        }
+    }
+
+    @Deactivate
+    public void close() {
+        subscription.close();
+        // The threads are not interrupted, because they may be writing to the audit database.
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS)) {
+                LOG.debug("A request to the other site is still in flight at shutdown");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

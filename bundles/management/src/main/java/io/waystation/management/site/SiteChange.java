@@ -1,0 +1,179 @@
+package io.waystation.management.site;
+
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteKeys;
+import io.waystation.spi.tls.TlsIdentity;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A change that both sites apply in steps. The site that proposed it starts the next step once all
+ * nodes of both sites have applied the current one, so the sites are never more than one step
+ * apart. Step 0 has no effect: it only settles which of two concurrent proposals proceeds.
+ * Immutable.
+ *
+ * @param number increases with each change
+ * @param site the site that proposed the change and advances it
+ * @param values the change's parameters, which depend on its kind. They may contain a private key
+ * @param forced whether the change was made without the other site. It starts out done
+ */
+record SiteChange(
+        long number, String site, Kind kind, Map<String, String> values, int step, boolean forced) {
+    static final int DONE = 100;
+    static final SiteChange NONE = new SiteChange(0, "", Kind.NONE, Map.of(), DONE, false);
+
+    static final String KEY = "key";
+    static final String ADD = "add";
+    static final String REMOVE = "remove";
+
+    /** The value that names the removed node, as a key of {@link SiteLedger#members}. */
+    static final String MEMBER = "member";
+
+    private static final Comparator<SiteChange> PRECEDENCE =
+            Comparator.comparingLong(SiteChange::number)
+                    .thenComparing(SiteChange::forced)
+                    .thenComparing(SiteChange::site, Comparator.reverseOrder())
+                    .thenComparingInt(SiteChange::step);
+
+    enum Kind {
+        /** A change that has ended or was cancelled. */
+        NONE(0),
+        /** Suspends automatic failover, and then sets the witness, the groups or the primary. */
+        SETTINGS(2),
+        /** Trusts a new key, then uses it, and then drops the old one. */
+        KEY(3),
+        /** Adds or removes one node, so that the old and the new majorities of voters overlap. */
+        NODE(1),
+        /** Suspends automatic failover and waiting for the mirror, and then commits to unpair. */
+        UNPAIR(2);
+
+        private final int lastStep;
+
+        Kind(int lastStep) {
+            this.lastStep = lastStep;
+        }
+    }
+
+    SiteChange {
+        values = Map.copyOf(values);
+    }
+
+    boolean isDone() {
+        return step == DONE;
+    }
+
+    boolean isAtLastStep() {
+        return step == kind.lastStep;
+    }
+
+    boolean supersedes(SiteChange other) {
+        return PRECEDENCE.compare(this, other) > 0;
+    }
+
+    /** Returns whether the other value is this change, at any step. */
+    boolean isSameAs(SiteChange other) {
+        return number == other.number && site.equals(other.site) && forced == other.forced;
+    }
+
+    /** Returns the change that the given site proposes after this one. */
+    SiteChange propose(String origin, Kind nextKind, Map<String, String> nextValues) {
+        return new SiteChange(number + 1, origin, nextKind, nextValues, 0, false);
+    }
+
+    /** Returns a change that replaces this one, and any that the other site has proposed since. */
+    SiteChange force(String origin, Kind nextKind, Map<String, String> nextValues) {
+        return new SiteChange(number + 1, origin, nextKind, nextValues, DONE, true);
+    }
+
+    SiteChange advance() {
+        if (!isAtLastStep()) {
+            return new SiteChange(number, site, kind, values, step + 1, forced);
+        }
+        return kind == Kind.UNPAIR
+                ? new SiteChange(number, site, kind, values, DONE, forced)
+                : end();
+    }
+
+    /** Ends the change without applying further steps. */
+    SiteChange end() {
+        return new SiteChange(number, site, Kind.NONE, Map.of(), DONE, forced);
+    }
+
+    /** Returns the address of the witness that this change adds. */
+    Optional<String> newWitness() {
+        return Optional.ofNullable(values.get(SiteConfiguration.WITNESS))
+                .filter(address -> !address.isEmpty());
+    }
+
+    boolean suspendsTakeover() {
+        return step > 0 && (kind == Kind.UNPAIR || (kind == Kind.SETTINGS && !isDone()));
+    }
+
+    /** Applies all steps up to the current one. Idempotent. */
+    SiteConfiguration applyTo(SiteConfiguration site, Map<String, String> members) {
+        if (step == 0 || (site.isWitness() && kind != Kind.KEY)) {
+            return site;
+        }
+        return switch (kind) {
+            case NONE -> site;
+            case SETTINGS -> step > 1 ? site.with(values) : site;
+            case KEY -> site.withKeys(rotate(site.keys()));
+            case NODE -> site.with(SiteConfiguration.NODES, nodes(site, members));
+            case UNPAIR ->
+                    site.with(
+                            Map.of(
+                                    SiteConfiguration.MODE,
+                                    "async",
+                                    SiteConfiguration.GROUP_MODES,
+                                    ""));
+        };
+    }
+
+    private SiteKeys rotate(SiteKeys keys) {
+        TlsIdentity next = TlsIdentity.parse(Objects.requireNonNull(values.get(KEY)));
+        return switch (step) {
+            case 1 ->
+                    SiteKeys.of(
+                            keys.identity(),
+                            Stream.concat(keys.trusted().stream(), Stream.of(next.certificate()))
+                                    .toList());
+            case 2 -> SiteKeys.of(next, keys.trusted());
+            default -> SiteKeys.of(next);
+        };
+    }
+
+    private String nodes(SiteConfiguration site, Map<String, String> members) {
+        List<String> nodes = new ArrayList<>(Addresses.split(site.text(SiteConfiguration.NODES)));
+        // Behind address translation, each site lists a node under a different address.
+        nodes.remove(
+                members.getOrDefault(
+                        values.getOrDefault(MEMBER, ""), values.getOrDefault(REMOVE, "")));
+        String added = values.get(ADD);
+        if (added != null && !nodes.contains(added)) {
+            nodes.add(added);
+        }
+        return String.join(",", nodes);
+    }
+
+    /** Describes the change for operators, without secrets. */
+    @Override
+    public String toString() {
+        return switch (kind) {
+            case NONE -> "the last change";
+            case SETTINGS -> "the change to " + new TreeMap<>(values);
+            case KEY -> "the rotation of the link's key";
+            case NODE ->
+                    values.containsKey(ADD)
+                            ? "the addition of node " + values.get(ADD)
+                            : "the removal of node " + values.get(REMOVE);
+            case UNPAIR -> "the separation of the sites";
+        };
+    }
+}

@@ -1,0 +1,40 @@
+package io.waystation.management.site;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Encodes the messages and the stored state of changes. Unknown fields are ignored. */
+final class SiteJson {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private SiteJson() {}
+
+    static String write(Object value) {
+        try {
+            return JSON.writeValueAsString(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static <T> T read(String text, Class<T> type) {
+        try {
+            return JSON.readValue(text, type);
+        } catch (IOException e) {
+            // The cause is dropped, because its message could quote a private key.
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "A "
+                            + type.getSimpleName()
+                            + " has an unknown format. Run the same release on all nodes of both"
+                            + " sites");
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.waystation.management.site;
+
+/**
+ * A request to the other site or the witness. The response is always a {@link SiteReport}.
+ *
+ * @param number for RETIRE, see {@link SiteLedger.Retirement}; otherwise 0
+ */
+record SiteMessage(Kind kind, SiteReport sender, long number) {
+    enum Kind {
+        /** Asks the receiver to adopt the sender's changes. */
+        EXCHANGE,
+        /** Presents the pairing token to the primary site. */
+        JOIN,
+        /** Asks the site that proposed the current change to cancel it. */
+        CANCEL,
+        /** Tells a witness that it is no longer used. */
+        RETIRE
+    }
+}

@@ -1,0 +1,141 @@
+package io.waystation.management.site;
+
+import io.waystation.management.Change;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.site.SiteLedger.Entry;
+import io.waystation.spi.site.SiteConfiguration;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Handles the {@link SiteMessage}s that reach this node. Thread-safe; blocks. */
+record SiteResponder(LocalSite local) {
+    SiteReport respond(SiteMessage message) {
+        SiteReport sender = message.sender();
+        SiteLedger own = local.ledger();
+        String name = own.configuration().isWitness() ? "The witness" : "Site " + own.site();
+        require(
+                local.isChangeable(),
+                name
+                        + " has not finalized its upgrade. Run 'waystation cluster"
+                        + " finalize-upgrade' there");
+        requireSamePairing(own, sender);
+        if (own.configuration().isWitness()) {
+            require(message.kind() != SiteMessage.Kind.JOIN, "That address belongs to the witness");
+            return local.report(local.updateIfNeeded(witness -> asWitness(witness, message)));
+        }
+        require(
+                !sender.site().equals(own.site()),
+                "That address belongs to a node of site " + own.site() + " itself");
+        return local.report(
+                switch (message.kind()) {
+                    case EXCHANGE -> local.merge(sender);
+                    case JOIN -> join(sender);
+                    case CANCEL ->
+                            local.update(
+                                    site ->
+                                            site.change().isSameAs(sender.change())
+                                                            && site.change()
+                                                                    .site()
+                                                                    .equals(site.site())
+                                                    ? cancel(site)
+                                                    : site);
+                    case RETIRE -> own;
+                });
+    }
+
+    private static SiteLedger asWitness(SiteLedger witness, SiteMessage message) {
+        requireSamePairing(witness, message.sender());
+        if (message.kind() != SiteMessage.Kind.RETIRE) {
+            return witness.adopt(message.sender().change()).with(Entry.CONTACTED, true);
+        }
+        // The witness closes its port a moment later, so that this response still reaches the site.
+        return message.number() > witness.get(Entry.ENROLLED, Long.class).orElse(0L)
+                ? witness.with(Entry.RETIRED, true)
+                : witness;
+    }
+
+    private SiteLedger join(SiteReport mirror) {
+        SiteReport own = local.report(local.ledger());
+        if (!own.lagging().isEmpty() && !local.ledger().configuration().isPaired()) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "Pairing needs all nodes, but %s of site %s do not respond. Start them, and enter the token again"
+                            .formatted(own.lagging(), own.site()));
+        }
+        SiteLedger joined = local.update(site -> accept(site, own, mirror));
+        local.audit().accept(new Change("site " + mirror.site(), "", "joined as the mirror"));
+        return joined;
+    }
+
+    private static SiteLedger accept(SiteLedger site, SiteReport own, SiteReport mirror) {
+        requireSamePairing(site, mirror);
+        SiteLedger.Invitation invitation = site.invitation().orElse(null);
+        if (invitation == null) {
+            // The same mirror may ask again, because it may have missed the response.
+            require(
+                    site.get(Entry.MIRROR_CLUSTER, String.class)
+                            .equals(Optional.of(mirror.cluster())),
+                    "Another cluster has already used this token. To replace that mirror, unpair"
+                            + " site "
+                            + site.site()
+                            + " and pair it again");
+            return site;
+        }
+        List<String> lacking =
+                own.groups().stream()
+                        .filter(
+                                group ->
+                                        site.configuration().groups().isEmpty()
+                                                || site.configuration().groups().contains(group))
+                        .filter(group -> !mirror.groups().contains(group))
+                        .toList();
+        require(
+                lacking.isEmpty() || !mirror.standalone(),
+                "The mirror is a standalone node, so it cannot create the groups %s. Make it a cluster with 'waystation setup', or pair again without those groups"
+                        .formatted(lacking));
+        List<String> mirrorNodes =
+                invitation.mirrorNodes().size() == mirror.nodes().size()
+                        ? invitation.mirrorNodes()
+                        : List.copyOf(mirror.nodes().values());
+        String nodes =
+                Addresses.ofSite(site.site(), List.copyOf(own.nodes().values()))
+                        + ","
+                        + Addresses.ofSite(invitation.mirror(), mirrorNodes);
+        return site.withSettings(Map.of(SiteConfiguration.NODES, nodes))
+                .without(Entry.INVITATION)
+                .with(Entry.MIRROR_CLUSTER, mirror.cluster());
+    }
+
+    /** Cancels a change that this site has proposed, unless it has begun to take effect. */
+    static SiteLedger cancel(SiteLedger site) {
+        SiteChange change = site.change();
+        require(
+                change.step() == 0,
+                "It is too late to cancel " + change + ". It continues once all nodes respond");
+        SiteLedger cancelled = site.adopt(change.end());
+        return change.newWitness()
+                .map(
+                        address ->
+                                cancelled.with(
+                                        Entry.RETIREMENT,
+                                        new SiteLedger.Retirement(address, change.number() + 1)))
+                .orElse(cancelled);
+    }
+
+    private static void requireSamePairing(SiteLedger own, SiteReport sender) {
+        require(
+                own.state() != SiteOverview.State.UNPAIRED
+                        && own.configuration().pairingId().equals(sender.pairingId()),
+                "The node at that address belongs to another pairing. Unpair it, and enter a"
+                        + " current token there");
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new ManagementException(Reason.INVALID, message);
+        }
+    }
+}

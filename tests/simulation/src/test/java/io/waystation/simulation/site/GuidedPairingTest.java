@@ -1,0 +1,152 @@
+package io.waystation.simulation.site;
+
+import static io.waystation.simulation.site.SiteNodes.assertRefused;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Pairs running nodes through the management API, and lets nodes and groups follow. */
+@Tag("full")
+@Tag("dr")
+final class GuidedPairingTest {
+    private SiteNodes nodes;
+
+    @BeforeEach
+    void create(@TempDir Path directory) {
+        nodes = new SiteNodes(directory);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.close();
+    }
+
+    @Test
+    void refusedTokensChangeNothingAndTheWitnessNeverStopsWrites() throws Exception {
+        nodes.startStandalone("a1", "b1", "c1", "w1");
+        nodes.await("a send", () -> nodes.accepts("a1"));
+        assertRefused("different names", () -> nodes.invite(Map.of("mirror", "a")));
+        assertRefused("dr.mode", () -> nodes.invite(Map.of("mode", "fast")));
+
+        String cancelled = nodes.invite(Map.of("site", "typo", "mirrorNodes", "127.0.0.1"));
+        nodes.api("a1").post("/dr/unpair", Map.of());
+        assertRefused("use a new token", () -> nodes.join("b1", cancelled));
+        String replaced = nodes.invite(Map.of("witness", nodes.linkAddress("w1"), "mode", "sync"));
+        String token = nodes.administrator("a1").post("/dr/token", Map.of()).path("token").asText();
+        assertRefused("use a new token", () -> nodes.join("b1", replaced));
+        assertRefused("not a complete", () -> nodes.join("b1", token.substring(0, 200)));
+        assertRefused("name cannot change", () -> nodes.join("a1", token));
+        assertEquals(Map.of(), nodes.configuration("b1").settings());
+        assertEquals("WAITING", nodes.api("a1").get("/dr/progress").at("/steps/0/status").asText());
+        assertTrue(nodes.accepts("a1"));
+
+        nodes.set("a1", "leaseMs", "3s");
+        assertEquals("[]", nodes.join("b1", token).path("restart").toString());
+        assertRefused("already used this token", () -> nodes.join("c1", token));
+        assertEquals(Map.of(), nodes.configuration("c1").settings());
+        nodes.await(
+                "the wait for the witness",
+                () -> nodes.overview("b1").path("waitingFor").asText().startsWith("the witness"));
+        assertEquals(Optional.empty(), nodes.configuration("a1").witness());
+        nodes.await(
+                "mirroring",
+                () -> nodes.api("a1").get("/dr").at("/0/state").asText().equals("mirroring"));
+        assertTrue(nodes.accepts("a1"));
+
+        nodes.join("w1", token);
+        nodes.awaitComplete();
+        assertEquals(Optional.of(nodes.linkAddress("w1")), nodes.configuration("b1").witness());
+        assertEquals("sync", nodes.overview("b1").at("/groups/0/mode").asText());
+        assertFalse(nodes.configuration("a1").isTakeoverSuspended());
+        assertTrue(nodes.accepts("a1"));
+        assertRefused("already paired", () -> nodes.invite(Map.of()));
+    }
+
+    @Test
+    void standaloneMirrorCannotCreateGroups() throws Exception {
+        nodes.startInCluster("a1", "g1,g2");
+        nodes.startStandalone("b1");
+        String token = nodes.invite(Map.of());
+        assertRefused("cannot create the groups [g2]", () -> nodes.join("b1", token));
+
+        nodes.pair(Map.of("groups", "g1"));
+        assertRefused("standalone", () -> nodes.set("b1", "groups", "g1,g2"));
+    }
+
+    @Test
+    void groupsAndNodesFollowAtTheOtherSite() throws Exception {
+        nodes.startInCluster("a1", "g1,g2");
+        nodes.startInCluster("b1", "g1");
+        nodes.pair(Map.of());
+        assertEquals(List.of("g1", "g2"), groups("b1"));
+
+        nodes.api("b1").post("/broker-groups/g3/create", Map.of());
+        nodes.await("the new group", () -> groups("a1").contains("g3"));
+        nodes.awaitComplete();
+        nodes.api("a1").post("/broker-groups/g3/delete", Map.of("force", true));
+        nodes.await("the finding", () -> gaps().contains("Group g3 was deleted at site a"));
+        assertEquals(List.of("g1", "g2", "g3"), groups("b1"));
+        nodes.api("b1").post("/broker-groups/g3/delete", Map.of("force", true));
+
+        nodes.startInCluster("b2", "g1");
+        nodes.await(
+                "the new node",
+                () -> nodes.configuration("a1").sites().get("b").contains(nodes.linkAddress("b2")));
+        nodes.await("no gaps", () -> gaps().equals("[]"));
+        nodes.await(
+                "its id",
+                () -> nodes.configuration("b1").progress().get("MEMBERS").contains(nodes.id("b2")));
+        nodes.api("b1").post("/nodes/" + nodes.id("b2") + "/decommission", Map.of());
+        nodes.await("its removal", () -> nodes.configuration("a1").sites().get("b").size() == 1);
+        nodes.await("no gaps", () -> gaps().equals("[]"));
+        assertEquals(List.of("g1", "g2"), groups("a1"));
+    }
+
+    @Test
+    void mirroredGroupsChangeAndActiveActiveSitesUnpair() throws Exception {
+        nodes.startInCluster("a1", "g1");
+        nodes.startInCluster("b1", "g1,g2");
+        nodes.await("a send", () -> nodes.accepts("b1", 1));
+        nodes.pair(Map.of("groups", "g1"));
+
+        nodes.set("a1", "groups", "g1,g2");
+        nodes.await("the new group", () -> groups("a1").contains("g2"));
+        nodes.awaitComplete();
+        assertEquals(List.of("a", "b"), nodes.api("a1").get("/dr").findValuesAsText("primary"));
+
+        String preview = nodes.api("b1").get("/dr/unpair").toString();
+        assertTrue(
+                preview.contains("Group g1 continues at site a")
+                        && preview.contains("Site a keeps its copy of group g2"),
+                preview);
+        assertEquals("", nodes.api("b1").post("/dr/unpair", Map.of()).path("waitingFor").asText());
+        nodes.await("the other site", () -> !nodes.configuration("a1").isPaired());
+        assertTrue(nodes.accepts("a1", 0));
+        assertTrue(nodes.accepts("b1", 1));
+        assertEquals(List.of("g1", "g2"), groups("a1"));
+    }
+
+    private List<String> groups(String node) {
+        return nodes.overview(node).path("groups").findValuesAsText("group");
+    }
+
+    private String gaps() {
+        JsonNode page = nodes.api("a1").get("/dr/gaps");
+        return page.toString();
+    }
+}
