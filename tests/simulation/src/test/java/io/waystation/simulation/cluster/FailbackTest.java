@@ -57,7 +57,7 @@ class FailbackTest {
     @TempDir Path directory;
     private final Random random = new Random(1);
     private final Map<Long, String> expected = new TreeMap<>();
-    private final Map<NodeId, Path> fullSegments = new TreeMap<>();
+
     private TwoSites sites;
 
     @AfterEach
@@ -107,7 +107,11 @@ class FailbackTest {
     @Tag("dr")
     void aDamagedSegmentIsFetched(String strategy, int node, int segment, int fromPrimary)
             throws Exception {
-        startAndFill(strategy, "single", 4);
+        startAndFill(strategy, "single", 1);
+        // A restart writes a frame without a record, which a fetched segment has at another index.
+        sites.a.stop();
+        sites.a.start();
+        fill(sites.a, 3);
         failOver();
         Path file = segmentFile(sites.a.nodes.get(node), segment);
         try (RandomAccessFile data = new RandomAccessFile(file.toFile(), "rw")) {
@@ -312,7 +316,7 @@ class FailbackTest {
     @Tag("full")
     @Tag("dr")
     void sitesBelowFeatureLevel3CopyAllFiles() throws Exception {
-        sites = new TwoSites(directory, "single", "single");
+        create("single", "single");
         sites.a.features = ClusterFeatures.fixed(FeatureLevel.V2, null);
         sites.b.features = sites.a.features;
         sites.start();
@@ -335,40 +339,41 @@ class FailbackTest {
     }
 
     private void startAndFill(String atA, String atB, int segments) throws Exception {
-        sites = new TwoSites(directory, atA, atB);
+        create(atA, atB);
         sites.start();
-        expected.putAll(sites.a.send("first", 1));
         fill(sites.a, segments);
     }
 
-    /** Fills segments at each running replica, and starts one more. */
-    private void fill(LinkedSite primary, int segments) throws Exception {
-        expected.putAll(primary.send("ready", 1));
-        for (int i = 0; i < segments; i++) {
-            send(primary, PER_SEGMENT);
-            awaitFlush();
-        }
-        send(primary, 2);
-        if (sites.a.replicas().findAny().isPresent()) {
-            sites.awaitMirrored();
+    /** Creates sites that flush after each large message, with other segment sizes on each node. */
+    private void create(String atA, String atB) throws IOException {
+        sites = new TwoSites(directory, atA, atB);
+        for (LinkedSite site : List.of(sites.a, sites.b)) {
+            site.storeSettings =
+                    node ->
+                            Map.of(
+                                    "store.lmdb.bytes",
+                                    64L << 10,
+                                    "store.segment.bytes",
+                                    (1L << 20)
+                                            + (site == sites.a ? site.nodes.indexOf(node) : 1)
+                                                    * (long) BODY_BYTES);
         }
     }
 
-    /** Waits until the next frame is written to a new segment on each running replica. */
-    private void awaitFlush() {
-        for (LinkedSite site : List.of(sites.a, sites.b)) {
-            for (NodeId node :
-                    site.replicas().findAny().isPresent() ? site.nodes : List.<NodeId>of()) {
+    /** Sends enough to fill segments and start one more. */
+    private void fill(LinkedSite primary, int segments) throws Exception {
+        expected.putAll(primary.send("ready", 1));
+        send(primary, segments * PER_SEGMENT + 2);
+        if (primary == sites.a) {
+            sites.awaitMirrored();
+            for (NodeId node : sites.a.nodes) {
                 sites.await(
-                        "a full segment on " + node,
-                        () -> {
-                            List<Path> all = segments(site, node);
-                            return !all.isEmpty()
-                                    && all.getLast().resolve("data.mdb").toFile().length()
-                                            > SEGMENT_BYTES
-                                    && !all.getLast().equals(fullSegments.get(node));
-                        });
-                fullSegments.put(node, segments(site, node).getLast());
+                        "a sealed segment",
+                        () ->
+                                Files.exists(
+                                        sites.a
+                                                .directory(node)
+                                                .resolve("segments/0000000000000000/sealed")));
             }
         }
     }
@@ -441,12 +446,7 @@ class FailbackTest {
     }
 
     private Path segmentFile(NodeId node, int ordinal) {
-        return segments(sites.a.nodes.contains(node) ? sites.a : sites.b, node)
-                .get(ordinal)
-                .resolve("data.mdb");
-    }
-
-    private static List<Path> segments(LinkedSite site, NodeId node) {
-        return Directories.list(site.directory(node).resolve("segments"));
+        Path store = (sites.a.nodes.contains(node) ? sites.a : sites.b).directory(node);
+        return Directories.list(store.resolve("segments")).get(ordinal).resolve("data.mdb");
     }
 }

@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -68,6 +69,9 @@ final class LinkedSite implements AutoCloseable {
     GroupSetup.Retention retention = GroupSetup.Retention.FOREVER;
     ClusterFeatures features = ClusterFeatures.latest();
     long quarantineBytesMax = 64 << 20;
+
+    /** The {@code store.*} settings that replace the defaults of this class on a node. */
+    Function<NodeId, Map<String, Object>> storeSettings = _ -> Map.of();
 
     /**
      * If true, this site's disaster recovery links treat the disk as stalled. The stores keep
@@ -182,16 +186,7 @@ final class LinkedSite implements AutoCloseable {
                 new HostedGroup(
                         options(node, name),
                         new NodeServices(
-                                new LmdbGroupStoreProvider(
-                                        Map.of(
-                                                "store.state.bytesMax",
-                                                64L << 20,
-                                                "store.segment.bytes",
-                                                1L << 20,
-                                                "store.journal.firstFileBytes",
-                                                1L << 20,
-                                                "store.journal.fileBytes",
-                                                2L << 20)),
+                                stores(node),
                                 nameServer.registry(),
                                 new ClientZones("", () -> ZoneNetworks.NONE),
                                 () -> AccessRules.NONE,
@@ -209,6 +204,22 @@ final class LinkedSite implements AutoCloseable {
                         ReplicatedBrokersTest.raft(transport))
                 .forEach(group::attach);
         return group;
+    }
+
+    private LmdbGroupStoreProvider stores(NodeId node) {
+        Map<String, Object> settings =
+                new TreeMap<>(
+                        Map.of(
+                                "store.state.bytesMax",
+                                64L << 20,
+                                "store.segment.bytes",
+                                1L << 20,
+                                "store.journal.firstFileBytes",
+                                1L << 20,
+                                "store.journal.fileBytes",
+                                2L << 20));
+        settings.putAll(storeSettings.apply(node));
+        return new LmdbGroupStoreProvider(settings);
     }
 
     private BrokerOptions options(NodeId node, GroupName group) {
