@@ -363,7 +363,7 @@ class FailbackTest {
     /** Sends enough to fill segments and start one more. */
     private void fill(LinkedSite primary, int segments) throws Exception {
         expected.putAll(primary.send("ready", 1));
-        send(primary, segments * PER_SEGMENT + 2);
+        send(primary, segments * PER_SEGMENT + 3);
         if (primary == sites.a) {
             sites.awaitMirrored();
             for (NodeId node : sites.a.nodes) {
