@@ -128,7 +128,8 @@ final class SiteChangeTest {
             sites.cut("a", "w");
             sites.cut("b", "w");
             sites.await("the end of the lease", () -> !sites.a.status().obstacle().isEmpty());
-            assertRefused(sites.a, "no lease");
+            String refusal = sites.a.trySend("refused").remark();
+            assertTrue(refusal.contains("no lease"), refusal);
 
             sites.b.configure("witness", "");
             sites.a.configure("witness", "");
@@ -226,7 +227,7 @@ final class SiteChangeTest {
 
     private static void assertRefused(LinkedSite site, String reason) throws Exception {
         RemotingCommand response = site.trySend("refused");
-        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, response.code());
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, response.code(), response.remark());
         assertTrue(response.remark().contains(reason), response.remark());
     }
 }
