@@ -106,6 +106,11 @@ public abstract class ConsoleCommand implements Callable<Integer> {
         return Duration.ofSeconds(timeoutSeconds);
     }
 
+    /** Returns whether the output goes to a pipe or file, whose format scripts rely on. */
+    public final boolean isPiped() {
+        return GlobalOptions.of(spec).isPiped();
+    }
+
     public final boolean isJson() {
         return json;
     }

@@ -147,7 +147,8 @@ class SynchronousLinkTest {
         return sites;
     }
 
-    private static void awaitLossless(TwoSites sites) {
+    /** Waits until both sites report that the mode sync is in force. */
+    static void awaitLossless(TwoSites sites) {
         for (LinkedSite site : List.of(sites.a, sites.b)) {
             sites.await(
                     "the mode sync at " + site.name,

@@ -54,8 +54,9 @@ public final class DrCommand extends CommandGroup {
     }
 
     private static void printStatus(ConsoleCommand command, ApiClient client) {
+        JsonNode links = client.get("/dr");
         command.print(
-                client.get("/dr"),
+                links,
                 "group",
                 "primary",
                 "mirror",
@@ -65,6 +66,11 @@ public final class DrCommand extends CommandGroup {
                 "lagBytes",
                 "lagSeconds",
                 "detail");
+        // A node of the previous release does not report the loss.
+        if (!command.isJson() && !command.isPiped() && links.path(0).has("failoverLoss")) {
+            command.out().println();
+            command.print(links, "group", "mode", "modeInForce", "failoverLoss", "failoverDetail");
+        }
     }
 
     /**
