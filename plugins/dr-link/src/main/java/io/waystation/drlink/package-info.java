@@ -1,8 +1,8 @@
 /**
- * The disaster-recovery link, which asynchronously mirrors each broker group's log from a primary
- * site to a mirror site. Each site has its own controller and replication strategy. An optional
- * witness node enables automatic failover. A <em>site epoch</em> is a numbered period during which
- * one site is the primary of a group.
+ * The disaster-recovery link, which mirrors each broker group's log from a primary site to a mirror
+ * site. Each site has its own controller and replication strategy. An optional witness node enables
+ * automatic failover. A <em>site epoch</em> is a numbered period during which one site is the
+ * primary of a group.
  *
  * <h2>Protocol</h2>
  *
@@ -15,6 +15,8 @@
  *       which proposes them unchanged to its own group and confirms each commit; see {@link
  *       io.waystation.drlink.stream}. Each stream begins with the position and checksum of the
  *       mirror's last record, so the primary detects divergence.
+ *   <li><b>Synchronous mode.</b> A log entry makes the broker wait for the mirror's confirmations.
+ *       The primary's master writes and revokes it; see {@link io.waystation.drlink.sync}.
  *   <li><b>Seeding.</b> A mirror that cannot resume from its log marks the log as stale. One
  *       replica downloads a snapshot and the others copy it. No replica replaces its old data
  *       before all have staged the same snapshot.
@@ -25,8 +27,8 @@
  *       of the mirror site's nodes grants it a lease; see {@link io.waystation.drlink.lease}.
  *   <li><b>Failover.</b> The mirror promotes itself in a new site epoch. With a witness, the voters
  *       must first revoke the old epoch, and the failover is automatic if the possible loss is
- *       within {@code dr.lag.bytesMax}. Otherwise an operator requests it. Records that only the
- *       old primary has are quarantined there when it returns.
+ *       within {@code dr.lag.bytesMax}, or is none for a synchronous group. Otherwise an operator
+ *       requests it. Records that only the old primary has are quarantined there when it returns.
  * </ul>
  *
  * <h2>Invariants</h2>
@@ -40,6 +42,8 @@
  *   <li>With a witness, every lease of an epoch expires before a failover starts the next epoch.
  *       Without one, both sites can accept writes after a manual failover across a partition, which
  *       raises an alarm when they reconnect.
+ *   <li>With a witness, a primary stops waiting for its mirror only after the voters have recorded
+ *       that the mirror may not take over.
  *   <li>The two sites never start different epochs of one log with the same number.
  *   <li>Equal positions and epoch numbers do not prove that two logs are equal. Only their lineages
  *       (histories of epochs) and record checksums do.

@@ -86,7 +86,6 @@ class SynchronousJmsTest {
             context.createProducer().send(queue, Integer.toString(step.get() + 1));
             context.commit();
             step.incrementAndGet();
-            if (System.nanoTime() - t > 500_000_000)
         }
         assertEquals(Integer.toString(step.get()), consumer.receiveBody(String.class, TIMEOUT_MS));
         assertNull(consumer.receiveNoWait());

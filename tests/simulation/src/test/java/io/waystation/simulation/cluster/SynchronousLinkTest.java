@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,9 @@ class SynchronousLinkTest {
     @Test
     void aMirrorThatWasLeftBehindTakesOverOnlyAfterItHasCaughtUp() throws Exception {
         try (TwoSites sites = start("single", "continue", true)) {
+            sites.a.send("before", 1);
             sites.cut("a", "b");
+            assertEquals(ResponseCode.SUCCESS, sites.a.trySend("delayed").code());
             Map<Long, String> sent = sites.a.send("alone", 5);
             sites.await("the alarm", () -> sites.a.alarms().contains("DR_NOT_SYNC"));
             assertEquals("async", sites.a.state().protection().modeInForce());
@@ -84,6 +87,19 @@ class SynchronousLinkTest {
         try (TwoSites sites = start("single", "continue", true)) {
             sites.configure("leaseMs", 10_000);
             Map<Long, String> sent = sites.a.send("before", 1);
+            sites.await(
+                    "the longer lease",
+                    () ->
+                            Files.readString(
+                                            directory
+                                                    .resolve("w")
+                                                    .resolve(
+                                                            Long.toHexString(
+                                                                    sites.a
+                                                                            .status()
+                                                                            .epoch()
+                                                                            .logId())))
+                                    .contains(" 10000000000 "));
             sites.cut("a", "w");
             sites.cut("a", "b");
             sites.await(
@@ -138,7 +154,6 @@ class SynchronousLinkTest {
         TwoSites sites = new TwoSites(directory, strategy, strategy);
         sites.configure("mode", "sync");
         sites.configure("mirrorLoss", mirrorLoss);
-        sites.configure("mirrorTimeoutMs", 1_500);
         if (hasWitness) {
             sites.addWitness();
         }

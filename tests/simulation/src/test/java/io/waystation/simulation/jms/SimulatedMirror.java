@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * checks that the node applies no record before that.
  */
 final class SimulatedMirror {
-    static final SiteSetup PRIMARY = new SiteSetup("a", "a", true, 0, false, true);
+    static final SiteSetup PRIMARY = new SiteSetup("a", "a", true, 0, false, true, 2_000);
 
     private static final int ROUND_TRIP_NS_MAX = 20_000_000;
 

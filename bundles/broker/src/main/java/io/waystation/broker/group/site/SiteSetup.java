@@ -12,6 +12,7 @@ import io.waystation.spi.site.SiteConfiguration;
  * @param startupWaitMs how long a restarted primary waits for the other site before it writes
  * @param requiresLease whether a witness is configured
  * @param isKnown false while this node waits for its site's configuration, and serves no clients
+ * @param mirrorWaitMs how long a request waits for the mirror of a synchronous log before it fails
  */
 public record SiteSetup(
         String site,
@@ -19,7 +20,11 @@ public record SiteSetup(
         boolean hasPeer,
         long startupWaitMs,
         boolean requiresLease,
-        boolean isKnown) {
+        boolean isKnown,
+        long mirrorWaitMs) {
+    /** The time that the link has to continue without a lost mirror before requests fail. */
+    private static final long WAIVER_MS = 1_000;
+
     /** The settings of a node without disaster recovery. */
     public static final SiteSetup NONE = alone("", true);
 
@@ -37,10 +42,14 @@ public record SiteSetup(
                 true,
                 configuration.startupWaitMs(),
                 configuration.witness().isPresent(),
-                true);
+                true,
+                configuration.mirrorTimeoutMs()
+                        + (configuration.mirrorLoss(group) == SiteConfiguration.MirrorLoss.CONTINUE
+                                ? WAIVER_MS
+                                : 0));
     }
 
     private static SiteSetup alone(String site, boolean isKnown) {
-        return new SiteSetup(site, site, false, 0, false, isKnown);
+        return new SiteSetup(site, site, false, 0, false, isKnown, WAIVER_MS);
     }
 }

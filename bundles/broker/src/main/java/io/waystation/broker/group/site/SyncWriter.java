@@ -21,9 +21,6 @@ final class SyncWriter {
     static final String OVERDUE =
             "the mirror site has not confirmed earlier writes, and the link is synchronous";
 
-    /** How long clients wait for the mirror site; below RocketMQ's send timeout of 3 s. */
-    private static final long TIMEOUT_MS = 2_000;
-
     /** The interval of confirmation records, and so the time by which slaves lag behind. */
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -55,7 +52,7 @@ final class SyncWriter {
 
     /** Returns whether a record has waited for the mirror site for longer than clients do. */
     boolean isOverdue() {
-        return held.heldMs() >= TIMEOUT_MS;
+        return held.heldMs() >= gate.fence().setup().mirrorWaitMs();
     }
 
     void confirm(int epoch, LogPoint mirrored) {

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tests a primary whose log is synchronous. Each test takes the part of the link. */
 final class SynchronousLogTest extends PopFixture {
-    private static final SiteSetup PAIRED = new SiteSetup("a", "a", true, 0, false, true);
+    private static final SiteSetup PAIRED = new SiteSetup("a", "a", true, 0, false, true, 2_000);
 
     @BeforeEach
     void link() {
@@ -215,7 +215,7 @@ final class SynchronousLogTest extends PopFixture {
     @Test
     void anUnpairedPrimaryContinuesAlone() {
         send("held");
-        done(site().reconfigure(() -> new SiteSetup("a", "a", false, 0, false, true)));
+        done(site().reconfigure(() -> new SiteSetup("a", "a", false, 0, false, true, 2_000)));
         group.advanceMs(1_000);
         assertEquals(List.of("stored T/0@1"), group.drainEvents());
     }

@@ -87,7 +87,7 @@ final class DrSettings {
                     Setting.node(
                             "dr.mirrorTimeoutMs",
                             new Whole(1_000, 600_000),
-                            5_000,
+                            1_500,
                             "How long a sync group waits for its mirror before the mirror counts as"
                                     + " lost."),
                     Setting.node(
