@@ -1,7 +1,7 @@
 package io.waystation.drlink;
 
-import io.waystation.drlink.sync.ModeReport;
-import io.waystation.drlink.sync.ModeReport.Phase;
+import io.waystation.drlink.protocol.ModeReport;
+import io.waystation.drlink.protocol.ModeReport.Phase;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteConfiguration;

@@ -2,9 +2,9 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.LeaseHolder;
+import io.waystation.drlink.protocol.ModeReport;
+import io.waystation.drlink.protocol.ModeReport.Phase;
 import io.waystation.drlink.sync.ModeController;
-import io.waystation.drlink.sync.ModeReport;
-import io.waystation.drlink.sync.ModeReport.Phase;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.SiteConfiguration;

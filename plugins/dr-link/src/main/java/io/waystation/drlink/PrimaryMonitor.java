@@ -2,7 +2,7 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.lease.LeaseHolder;
 import io.waystation.drlink.lease.SiteQuorum;
-import io.waystation.drlink.sync.ModeReport;
+import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.LogPoint;

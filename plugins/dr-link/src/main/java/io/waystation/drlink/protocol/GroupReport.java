@@ -1,6 +1,5 @@
 package io.waystation.drlink.protocol;
 
-import io.waystation.drlink.sync.ModeReport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.site.MirrorSeed;

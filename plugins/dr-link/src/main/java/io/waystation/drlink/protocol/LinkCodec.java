@@ -4,7 +4,6 @@ import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.VoteStore;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
-import io.waystation.drlink.sync.ModeReport;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

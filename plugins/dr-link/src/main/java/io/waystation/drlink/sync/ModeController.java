@@ -1,8 +1,9 @@
 package io.waystation.drlink.sync;
 
 import io.waystation.drlink.lease.Ballot;
+import io.waystation.drlink.protocol.ModeReport;
+import io.waystation.drlink.protocol.ModeReport.Phase;
 import io.waystation.drlink.stream.Confirmation;
-import io.waystation.drlink.sync.ModeReport.Phase;
 import io.waystation.spi.site.SiteStatus;
 
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.site.SiteRole;
+import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;
@@ -89,17 +92,7 @@ class SynchronousLinkTest {
             Map<Long, String> sent = sites.a.send("before", 1);
             sites.await(
                     "the longer lease",
-                    () ->
-                            Files.readString(
-                                            directory
-                                                    .resolve("w")
-                                                    .resolve(
-                                                            Long.toHexString(
-                                                                    sites.a
-                                                                            .status()
-                                                                            .epoch()
-                                                                            .logId())))
-                                    .contains(" 10000000000 "));
+                    () -> Files.readString(witnessVote(sites)).contains(" 10000000000 "));
             sites.cut("a", "w");
             sites.cut("a", "b");
             sites.await(
@@ -147,6 +140,54 @@ class SynchronousLinkTest {
             sites.b.link().failover(LinkedSite.GROUP, "b");
             assertEquals(sent, sites.b.read());
         }
+    }
+
+    @Test
+    void aMirrorThatWasRolledBackDoesNotTakeOver() throws Exception {
+        try (TwoSites sites = start("single", "refuse", true)) {
+            sites.a.send("first", 5);
+            Backup backup = sites.b.backUp("backup");
+            sites.a.send("second".repeat(20_000), 50);
+            sites.b.stop();
+            Files.move(sites.b.directory(sites.b.nodes.getFirst()), directory.resolve("lost"));
+            sites.b.restore(backup, 0);
+            // The mirror sees the primary again, but receives none of its records.
+            sites.b.configure("bandwidth.bytesPerSecond", 1);
+            sites.b.start();
+            sites.await("the loss", () -> sites.b.state().protection().loss().equals("some"));
+            sites.a.stop();
+            sites.await(
+                    "the refusal",
+                    () -> sites.b.state().detail().contains("cannot fail over: its mode is sync"));
+            assertEquals(SiteRole.MIRROR, sites.b.status().role());
+            assertTrue(
+                    sites.b
+                            .link()
+                            .previewFailover(LinkedSite.GROUP, "b")
+                            .detail()
+                            .startsWith("The failover loses acknowledged messages"));
+        }
+    }
+
+    @Test
+    void beforeLevel3TheStatusNamesTheRemedyAndVotesKeepTheirFormat() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
+            sites.a.features = ClusterFeatures.fixed(FeatureLevel.V2, null);
+            sites.b.features = sites.a.features;
+            sites.configure("mode", "sync");
+            sites.addWitness();
+            sites.start();
+            sites.a.send("asynchronous", 1);
+            DisasterRecovery.Protection protection = sites.b.state().protection();
+            assertEquals("async", protection.modeInForce());
+            assertTrue(protection.detail().contains("finalize-upgrade"), protection.detail());
+            sites.await("the witness's vote", () -> Files.exists(witnessVote(sites)));
+            assertTrue(Files.readString(witnessVote(sites)).startsWith("1 "));
+        }
+    }
+
+    private Path witnessVote(TwoSites sites) {
+        return directory.resolve("w").resolve(Long.toHexString(sites.a.status().epoch().logId()));
     }
 
     private TwoSites start(String strategy, String mirrorLoss, boolean hasWitness)

@@ -1,4 +1,4 @@
-package io.waystation.drlink.sync;
+package io.waystation.drlink.protocol;
 
 /**
  * What the master of a primary site reports about the mode of its link.
