@@ -27,6 +27,8 @@ import java.util.function.BooleanSupplier;
  */
 public final class RecordSender {
     private static final Logger LOG = LoggerFactory.getLogger(RecordSender.class);
+    private static final long LINGER_MS = 5;
+    private static final int LINGER_BYTES_MAX = 256 << 10;
     private static final LogSource.Read HEARTBEAT =
             new LogSource.Read(LogSource.Match.PREFIX, List.of());
 
@@ -93,6 +95,7 @@ public final class RecordSender {
                     read = next()) {
                 window.add(read.records());
                 stream.sendRead(read);
+                lingerIfAsynchronous();
             }
         } catch (WaystationException e) {
             LOG.debug("Stopped sending the records of group {}", group.name(), e);
@@ -102,11 +105,22 @@ public final class RecordSender {
     }
 
     private LogSource.Read next() throws InterruptedException {
-        requireMaster();
         int room = window.awaitRoom(RecordStream.HEARTBEAT_MS);
         return room == 0
                 ? HEARTBEAT
                 : group.source().read(window.end(), room, RecordStream.HEARTBEAT_MS);
+    }
+
+    /**
+     * Lets the next records accumulate if no client waits for them. One packet for each commit
+     * costs both sites more CPU, and compresses worse.
+     */
+    private void lingerIfAsynchronous() throws InterruptedException {
+        SiteStatus own = requireMaster();
+        long backlogBytes = own.committed().bytes() - window.end().bytes();
+        if (!own.isSynchronous() && backlogBytes < LINGER_BYTES_MAX) {
+            Thread.sleep(LINGER_MS);
+        }
     }
 
     private void receiveConfirmations(RecordStream stream) {
