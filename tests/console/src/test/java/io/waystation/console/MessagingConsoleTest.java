@@ -355,6 +355,7 @@ final class MessagingConsoleTest {
             value = {"SEE_BACKUPS", "CREATE_BACKUP", "CHECK_BACKUP", "RESTORE_BACKUP"})
     void backsUpChecksAndRestores(@TempDir Path folder) throws Exception {
         browser.go("/backups");
+        browser.click("#node-tab");
         browser.click("#create-backup");
         browser.type("#backup-folder", "not/absolute");
         browser.click("#submit");

@@ -7,6 +7,7 @@ import io.waystation.management.alert.Setting;
 import io.waystation.management.connect.BrokerGroup;
 import io.waystation.management.state.KeyValueCache;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,15 +41,20 @@ public final class LastBackups {
     }
 
     static void recordResult(KeyValueCache shared, String group, boolean isSuccess, long nowMs) {
-        shared.changeWithLocalFallback(
-                stored -> {
-                    Last last = Last.of(stored, group);
-                    Last next =
-                            isSuccess
-                                    ? new Last(nowMs, last.failedMs())
-                                    : new Last(last.doneMs(), nowMs);
-                    return Map.of(KEY + group, next.text());
-                });
+        shared.changeWithLocalFallback(stored -> changes(stored, List.of(group), isSuccess, nowMs));
+    }
+
+    /** Returns the key-value changes that record the result of a backup of the given groups. */
+    public static Map<String, String> changes(
+            KeyValues shared, Collection<String> groups, boolean isSuccess, long nowMs) {
+        Map<String, String> changes = new HashMap<>();
+        for (String group : groups) {
+            Last last = Last.of(shared, group);
+            Last next =
+                    isSuccess ? new Last(nowMs, last.failedMs()) : new Last(last.doneMs(), nowMs);
+            changes.put(KEY + group, next.text());
+        }
+        return changes;
     }
 
     /**

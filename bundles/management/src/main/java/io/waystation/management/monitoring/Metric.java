@@ -30,6 +30,7 @@ public enum Metric {
     DR_LAG_MESSAGES("Messages that the mirror site lacks.", "broker_group"),
     DR_LAG_BYTES("Bytes that the mirror site lacks.", "broker_group"),
     DR_LAG_SECONDS("Age of the oldest record that the mirror site lacks.", "broker_group"),
+    BACKUP_TIMESTAMP_SECONDS("Time of the newest verified cluster backup.", "broker_group"),
     CONSUMER_LAG_MESSAGES("Messages left to consume.", "consumer_group"),
     CONSUMER_GROUPS_UNMEASURED("Consumer groups beyond the limit of those whose lag is measured.");
 

@@ -47,6 +47,7 @@ public final class Monitoring {
     private final Supplier<Collection<PluginExtensions.Report>> plugins;
     private final InstantSource clock;
     private volatile Supplier<List<DisasterRecovery.LinkState>> links = List::of;
+    private volatile Supplier<Map<String, Long>> backups = Map::of;
     private volatile Sample latest = new Sample(0, List.of(), Map.of(), Map.of(), 0, List.of());
 
     /**
@@ -72,6 +73,11 @@ public final class Monitoring {
      */
     public void watchLinks(Supplier<List<DisasterRecovery.LinkState>> source) {
         links = source;
+    }
+
+    /** Sets the supplier of each group's newest backup time, in epoch ms. It must not block. */
+    public void watchBackups(Supplier<Map<String, Long>> source) {
+        backups = source;
     }
 
     public void update(Sample sample) {
@@ -148,6 +154,10 @@ public final class Monitoring {
                                         .filter(facts -> facts.node().equals(node))
                                         .forEach(facts -> addTraffic(values, group, facts)));
         links.get().forEach(link -> addLink(values, link));
+        backups.get()
+                .forEach(
+                        (group, timeMs) ->
+                                values.set(Metric.BACKUP_TIMESTAMP_SECONDS, group, timeMs / 1e3));
         return values;
     }
 

@@ -21,6 +21,9 @@ import io.waystation.management.auth.Session;
 import io.waystation.management.auth.SessionRegistry;
 import io.waystation.management.backup.BackupRuns;
 import io.waystation.management.backup.RestoreOrder;
+import io.waystation.management.backup.cluster.BackupNode;
+import io.waystation.management.backup.cluster.ClusterBackupService;
+import io.waystation.management.backup.cluster.ClusterRun;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.config.NodeNetworks;
 import io.waystation.management.connect.Cluster;
@@ -42,6 +45,8 @@ import io.waystation.management.transfer.StateCapture;
 import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.console.ConsolePanel;
+import io.waystation.spi.store.BackupSettings;
+import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.spi.transport.NodeTransport;
 
@@ -55,6 +60,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -185,6 +192,8 @@ public final class Management {
                         data,
                         clock);
         RestoreOrder.consumeResult(data, backups::restored);
+        ClusterBackupService clusterBackups =
+                new ClusterBackupService(backupNode(context, transport, nodeCalls, data));
         history = HistoryStore.open(data.resolve("management"));
         alarmSources =
                 Stream.of(
@@ -217,6 +226,7 @@ public final class Management {
                         networks,
                         shared.audit(),
                         backups,
+                        clusterBackups,
                         new QuarantineAgent(
                                         settings.node_id(),
                                         List.of(settings.node_roles()),
@@ -262,6 +272,8 @@ public final class Management {
                         parts.monitoring(),
                         clock);
         sampler.start();
+        parts.monitoring().watchBackups(clusterBackups::newestVerifiedMs);
+        clusterBackups.start();
         alarmPolling =
                 new PeriodicRefresh(
                         "node-alarms",
@@ -285,6 +297,56 @@ public final class Management {
         if (!needsSetUp()) {
             boolean unused = setupCode.delete();
         }
+    }
+
+    private BackupNode backupNode(
+            BundleContext context, NodeTransport transport, NodeCalls calls, Path data) {
+        GroupReader reader = new GroupReader(cluster, new Controller(context));
+        boolean isStandalone = settings.cluster_nodes().length == 0;
+        return new BackupNode(
+                transport,
+                calls,
+                shared.keyValues(),
+                new LocalBroker(context),
+                data,
+                settings.cluster_name(),
+                // The name servers of a standalone node can also list the groups of other nodes.
+                () ->
+                        reader.read().groups().stream()
+                                .filter(
+                                        group ->
+                                                !isStandalone || group.members().contains(nodeId()))
+                                .toList(),
+                this::captureControllerState,
+                shared::isOnDuty,
+                () ->
+                        Files.exists(data.resolve(BackupSettings.PENDING))
+                                || Files.exists(data.resolve(RestoredGroup.PENDING)),
+                this::auditBackup,
+                InstantSource.system());
+    }
+
+    private byte[] captureControllerState() {
+        SettingsBackup.Captured captured = settingsBackup.capture();
+        if (captured.warning().isPresent()) {
+            throw new ManagementException(Reason.FAILED, captured.warning().get());
+        }
+        try {
+            return captured.settings().encode("");
+        } catch (IOException e) {
+            throw new ManagementException(Reason.FAILED, "Cannot encode the settings: " + e, e);
+        }
+    }
+
+    private void auditBackup(ClusterRun run) {
+        guard.record(
+                "schedule",
+                AUTOMATIC,
+                "BACKUP_ENDED",
+                new Change("cluster", "", run.id() + " " + run.state() + " bytes=" + run.bytes()),
+                run.state() == ClusterRun.State.FAILED
+                        ? Reason.FAILED + ": " + run.message()
+                        : ActionGuard.DONE);
     }
 
     Operator.Parts parts() {
@@ -459,6 +521,7 @@ public final class Management {
     public void close() {
         boolean unused = localKey.delete();
         alarmSources.forEach(ServiceRegistration::unregister);
+        parts.clusterBackups().close();
         backups.close();
         cluster.close();
         sampler.close();

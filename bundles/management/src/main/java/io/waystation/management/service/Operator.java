@@ -25,6 +25,8 @@ import io.waystation.management.auth.Sessions;
 import io.waystation.management.auth.Users;
 import io.waystation.management.backup.BackupRuns;
 import io.waystation.management.backup.Backups;
+import io.waystation.management.backup.cluster.ClusterBackupService;
+import io.waystation.management.backup.cluster.ClusterBackups;
 import io.waystation.management.browse.BulkResend;
 import io.waystation.management.browse.MessageBrowser;
 import io.waystation.management.cluster.BrokerGroups;
@@ -102,6 +104,7 @@ public final class Operator {
     private final ClusterConfiguration configuration;
     private final Zones zones;
     private final Backups backups;
+    private final ClusterBackups clusterBackups;
     private final History history;
     private final Alarms alarms;
     private final ClusterSettings settings;
@@ -166,6 +169,7 @@ public final class Operator {
         resilience = new Resilience(context, layouts, configuration, nodes);
         diagnostics = new Diagnostics(context, parts.logDirectory());
         backups = new Backups(context, session, parts.backups(), parts.self(), parts.data());
+        clusterBackups = new ClusterBackups(context, parts.clusterBackups());
         history = new History(context, parts.history());
         alarms = new Alarms(context, parts.alarms(), parts.shared());
         settings = new ClusterSettings(context, parts.shared());
@@ -213,6 +217,7 @@ public final class Operator {
             NodeNetworks networks,
             AuditStore audit,
             BackupRuns backups,
+            ClusterBackupService clusterBackups,
             QuarantineAgent quarantine,
             HistoryStore history,
             AlarmBoard alarms,
@@ -327,6 +332,10 @@ public final class Operator {
 
     public Backups backups() {
         return backups;
+    }
+
+    public ClusterBackups clusterBackups() {
+        return clusterBackups;
     }
 
     /** Returns the cluster's metrics history. */

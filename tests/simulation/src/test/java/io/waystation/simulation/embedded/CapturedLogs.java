@@ -50,7 +50,8 @@ public final class CapturedLogs implements AutoCloseable {
                 : line + "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy());
     }
 
-    static <T> T within(Consumer<String> sink, Callable<T> work) throws Exception {
+    /** Runs work whose log lines, and those of the threads that it starts, go to a sink. */
+    public static <T> T within(Consumer<String> sink, Callable<T> work) throws Exception {
         SINK.set(sink);
         try {
             return work.call();

@@ -62,6 +62,10 @@ public final class NodeApi {
         return call("POST", path, Map.of(), token, body);
     }
 
+    public JsonNode put(String path, Map<String, ?> body) {
+        return call("PUT", path, Map.of(), token, body);
+    }
+
     private JsonNode call(
             String method,
             String path,

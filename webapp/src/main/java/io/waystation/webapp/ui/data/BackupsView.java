@@ -1,15 +1,22 @@
 package io.waystation.webapp.ui.data;
 
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.icon.VaadinIcon;
+import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.tabs.TabSheet;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.backup.BackupRun;
 import io.waystation.management.backup.Backups;
 import io.waystation.management.backup.RestorePlan;
+import io.waystation.management.backup.cluster.ClusterBackupStatus;
+import io.waystation.management.backup.cluster.ClusterBackups;
+import io.waystation.management.backup.cluster.ClusterRun;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
@@ -25,14 +32,14 @@ import io.waystation.webapp.ui.Status;
 import java.io.File;
 import java.util.List;
 
-/** Lists this node's backups, and creates, verifies and restores them. */
+/** Schedules and shows the cluster's backups, and on a second tab those of this node. */
 @Route(value = "backups", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.DATA,
         order = 20,
         icon = VaadinIcon.ARCHIVE,
         title = "backups.title")
-public final class BackupsView extends LiveView<List<BackupRun>> {
+public final class BackupsView extends LiveView<BackupsView.Snapshot> {
 
     private static final long serialVersionUID = 1;
 
@@ -40,6 +47,12 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
 
     private final Rows<BackupRun> runs = new Rows<>(run -> Long.toString(run.id()));
     private final DataGrid<BackupRun> grid = new DataGrid<>(runs);
+
+    private final ClusterBackupsPanel cluster = new ClusterBackupsPanel();
+    private final Button backUpNow;
+    private final Button unschedule;
+
+    record Snapshot(ClusterBackupStatus cluster, List<BackupRun> runs) {}
 
     public BackupsView() {
         super("backups.title");
@@ -61,10 +74,44 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
         grid.addColumn(run -> run.failure() + run.warning())
                 .setHeader(getTranslation("backups.failure"));
         autoSizeColumns(grid);
-        action(Backups.CREATE_BACKUP, "create-backup", this::create);
-        action(Backups.CHECK_BACKUP, "check-backup", this::check);
+        action(ClusterBackups.SCHEDULE_BACKUPS, "schedule-backups", this::schedule);
+        unschedule =
+                action(ClusterBackups.SCHEDULE_BACKUPS, "unschedule-backups", this::unschedule);
+        backUpNow = action(Backups.CREATE_BACKUP, "back-up-now", this::backUpNow);
         action(Backups.RESTORE_BACKUP, "restore-backup", this::restore);
-        add(grid, new Paragraph(getTranslation("backups.help")));
+        HorizontalLayout nodeActions =
+                new HorizontalLayout(
+                        action(Backups.CREATE_BACKUP, "create-backup", this::create),
+                        action(Backups.CHECK_BACKUP, "check-backup", this::check));
+        VerticalLayout node =
+                new VerticalLayout(
+                        nodeActions, grid, new Paragraph(getTranslation("backups.help")));
+        node.setPadding(false);
+        node.setSizeFull();
+        TabSheet tabs = new TabSheet();
+        tabs.setSizeFull();
+        tabs.add(getTranslation("backups.ofCluster"), cluster).setId("cluster-tab");
+        tabs.add(getTranslation("backups.ofNode"), node).setId("node-tab");
+        add(tabs);
+    }
+
+    private void schedule() {
+        new ScheduleForm(this, operator().clusterBackups().status().schedule()).open();
+    }
+
+    private void unschedule() {
+        confirm(
+                getTranslation("schedule.remove"),
+                getTranslation("schedule.remove.consequence"),
+                () -> {
+                    operator().clusterBackups().removeSchedule();
+                    refresh();
+                });
+    }
+
+    private void backUpNow() {
+        ClusterRun unused = operator().clusterBackups().backUpNow();
+        refresh();
     }
 
     private Span state(BackupRun run) {
@@ -184,12 +231,16 @@ public final class BackupsView extends LiveView<List<BackupRun>> {
     }
 
     @Override
-    public List<BackupRun> fetch(Operator operator) {
-        return operator.backups().list().reversed();
+    public Snapshot fetch(Operator operator) {
+        return new Snapshot(
+                operator.clusterBackups().status(), operator.backups().list().reversed());
     }
 
     @Override
-    public void show(List<BackupRun> data) {
-        runs.show(data);
+    public void show(Snapshot data) {
+        cluster.show(data.cluster());
+        backUpNow.setEnabled(data.cluster().schedule() != null);
+        unschedule.setEnabled(data.cluster().schedule() != null);
+        runs.show(data.runs());
     }
 }

@@ -34,6 +34,11 @@ import java.util.concurrent.locks.LockSupport;
         name = "backup",
         description = "Creates, verifies and restores backups of broker groups.",
         subcommands = {
+            ClusterBackupCommands.Schedule.class,
+            ClusterBackupCommands.Unschedule.class,
+            ClusterBackupCommands.Now.class,
+            ClusterBackupCommands.Status.class,
+            ClusterBackupCommands.History.class,
             BackupCommand.Create.class,
             BackupCommand.List.class,
             BackupCommand.Verify.class,

@@ -156,6 +156,8 @@ public final class BackupRepository implements AutoCloseable {
         String directory = "test." + UUID.randomUUID();
         String name = directory + "/object";
         byte[] content = name.getBytes(StandardCharsets.UTF_8);
+        // List first, because some servers create a missing bucket at the first write.
+        List<String> unused = store.list(directory);
         store.put(name, content);
         try {
             if (!has(name) || !store.list(directory).contains(name)) {

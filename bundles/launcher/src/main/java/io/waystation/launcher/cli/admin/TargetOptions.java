@@ -1,0 +1,90 @@
+package io.waystation.launcher.cli.admin;
+
+import io.waystation.launcher.home.StartException;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** The options that describe a backup target. Secrets are read from files, not from arguments. */
+final class TargetOptions {
+    @Option(
+            names = "--target",
+            paramLabel = "LOCATION",
+            description = "A directory that all nodes share, or s3://BUCKET/PREFIX.")
+    private @Nullable String location;
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL",
+            description = "The URL of the bucket's server.")
+    private @Nullable String endpoint;
+
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description = "The bucket's region; us-east-1 if the server has none.")
+    private @Nullable String region;
+
+    @Option(
+            names = "--access-key",
+            paramLabel = "ID",
+            description = "The access key of the bucket.")
+    private @Nullable String accessKey;
+
+    @Option(
+            names = "--secret-key-file",
+            paramLabel = "FILE",
+            description = "File whose first line is the secret key of the bucket.")
+    private @Nullable Path secretKeyFile;
+
+    @Option(
+            names = "--target-ca",
+            paramLabel = "FILE",
+            description = "PEM file with the CA certificates to trust for the endpoint.")
+    private @Nullable Path caFile;
+
+    @Option(
+            names = "--passphrase-file",
+            paramLabel = "FILE",
+            description = "File whose first line is the passphrase of encrypted backups.")
+    private @Nullable Path passphraseFile;
+
+    /** Returns the options that were given, by the names of the API's fields. */
+    Map<String, Object> toMap() {
+        Map<String, Object> fields = new HashMap<>();
+        fields.put("location", location);
+        fields.put("endpoint", endpoint);
+        fields.put("region", region);
+        fields.put("accessKey", accessKey);
+        fields.put("secretKey", secretKeyFile == null ? null : firstLine(secretKeyFile));
+        fields.put("caCertificate", caFile == null ? null : read(caFile));
+        fields.put("passphrase", passphraseFile == null ? null : firstLine(passphraseFile));
+        fields.values().removeIf(Objects::isNull);
+        return fields;
+    }
+
+    private static String firstLine(Path file) {
+        String line = read(file).lines().findFirst().orElse("").strip();
+        if (line.isEmpty()) {
+            throw new StartException(
+                    "The first line of " + file + " is empty; put the secret there");
+        }
+        return line;
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file).replaceFirst("^\\x{FEFF}", "");
+        } catch (IOException e) {
+            throw new StartException("Cannot read " + file + ": " + e);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.waystation.management.backup.cluster;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.backup.repository.BackupRepository;
+import io.waystation.management.backup.repository.Series;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.rpc.NodeCalls;
+import io.waystation.management.state.KeyValueCache;
+import io.waystation.management.state.LocalBroker;
+import io.waystation.spi.transport.NodeTransport;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a node that cluster backups use. The suppliers may block and throw.
+ *
+ * @param data the node's data directory
+ * @param groups returns the current state of all the cluster's broker groups
+ * @param controllerState captures the document from which a restore rebuilds the controller
+ * @param isOnDuty whether this node is elected to start scheduled backups
+ * @param isRestoring whether a restore has yet to finish; no backup starts until it has
+ * @param audit records the end of a run that this node coordinated
+ */
+public record BackupNode(
+        NodeTransport transport,
+        NodeCalls calls,
+        KeyValueCache shared,
+        LocalBroker broker,
+        Path data,
+        String clusterName,
+        Supplier<List<BrokerGroup>> groups,
+        Supplier<byte[]> controllerState,
+        BooleanSupplier isOnDuty,
+        BooleanSupplier isRestoring,
+        Consumer<ClusterRun> audit,
+        InstantSource clock) {
+    String id() {
+        return transport.self().value();
+    }
+
+    /** Returns this cluster's series in a target, after checking that the target is mounted. */
+    Series series(BackupRepository repository, Schedule schedule) {
+        if (!repository.isMounted()) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "Node %s does not see the shared directory %s; mount it there, or save the schedule again"
+                            .formatted(id(), schedule.target().location()));
+        }
+        return repository.series(
+                transport
+                        .features()
+                        .clusterId()
+                        .orElseThrow(
+                                () ->
+                                        new ManagementException(
+                                                Reason.FAILED,
+                                                "Node " + id() + " has not joined its cluster yet"))
+                        .value());
+    }
+}

@@ -1,0 +1,88 @@
+package io.waystation.management.backup.cluster;
+
+import io.waystation.management.backup.repository.ClusterBackup;
+import io.waystation.management.backup.repository.GroupCopy;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress or result of one attempt to back up the cluster. Times are in epoch milliseconds.
+ *
+ * @param id the start time in UTC, raised if necessary so that ids increase
+ * @param coordinator the node that directs the run
+ * @param endedMs 0 while the run is in progress
+ * @param bytes the size of the backup; 0 unless it is complete
+ * @param bytesAdded the part of {@code bytes} that no earlier backup had stored
+ * @param message why the run failed, or a warning about a complete backup; otherwise empty
+ * @param progress the group that is being copied; null if there is none
+ */
+public record ClusterRun(
+        String id,
+        State state,
+        String coordinator,
+        long startedMs,
+        long endedMs,
+        long bytes,
+        long bytesAdded,
+        String message,
+        @Nullable Progress progress) {
+    private static final int MESSAGE_CHARS_MAX = 500;
+
+    /** The lifecycle state of a run. */
+    public enum State {
+        RUNNING,
+        /** The backup is complete and verified. */
+        DONE,
+        /** The backup is complete and verified, but a group had no master to confirm its copy. */
+        UNCONFIRMED,
+        FAILED
+    }
+
+    /**
+     * The copy that is in progress.
+     *
+     * @param groupsDone the number of groups that are already copied
+     * @param bytesTotal the size of this group; 0 while its replica is being verified
+     */
+    public record Progress(
+            int groupsDone,
+            int groups,
+            String group,
+            String node,
+            long bytesDone,
+            long bytesTotal) {}
+
+    /** Shortens a long message, because the history is sent to every node in every poll. */
+    public ClusterRun {
+        if (message.length() > MESSAGE_CHARS_MAX) {
+            String rest = "... (see the coordinator's log)";
+            message = message.substring(0, MESSAGE_CHARS_MAX - rest.length()) + rest;
+        }
+    }
+
+    ClusterRun with(Progress next) {
+        return new ClusterRun(id, state, coordinator, startedMs, 0, 0, 0, "", next);
+    }
+
+    ClusterRun withMessage(String text) {
+        return new ClusterRun(
+                id, state, coordinator, startedMs, endedMs, bytes, bytesAdded, text, progress);
+    }
+
+    ClusterRun failed(String reason, long nowMs) {
+        return new ClusterRun(id, State.FAILED, coordinator, startedMs, nowMs, 0, 0, reason, null);
+    }
+
+    ClusterRun completed(ClusterBackup backup, long nowMs) {
+        return new ClusterRun(
+                id,
+                backup.warnings().isEmpty() ? State.DONE : State.UNCONFIRMED,
+                coordinator,
+                startedMs,
+                nowMs,
+                backup.groups().stream().mapToLong(GroupCopy::bytes).sum(),
+                backup.groups().stream().mapToLong(GroupCopy::bytesAdded).sum(),
+                String.join(" ", backup.warnings()),
+                null);
+    }
+}

@@ -1,0 +1,314 @@
+package io.waystation.management.backup.cluster;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.backup.LastBackups;
+import io.waystation.management.backup.repository.BackupRepository;
+import io.waystation.management.backup.repository.ClusterBackup;
+import io.waystation.management.backup.repository.GroupCopy;
+import io.waystation.management.backup.repository.Pruning;
+import io.waystation.management.backup.repository.Series;
+import io.waystation.management.connect.BrokerGroup;
+import io.waystation.management.connect.Replica;
+import io.waystation.spi.WaystationException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Directs one run that this node has added to the history. Confined to one thread. */
+final class RunExecution {
+    private static final Logger LOG = LoggerFactory.getLogger(RunExecution.class);
+    private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long STALL_MINUTES_MAX = 15;
+
+    private final BackupNode node;
+    private final Schedule schedule;
+    private final ClusterRun run;
+    private final BooleanSupplier isStopping;
+    private final Map<String, GroupCopy> copies = new TreeMap<>();
+    private List<BrokerGroup> groups = List.of();
+
+    RunExecution(BackupNode node, Schedule schedule, ClusterRun run, BooleanSupplier isStopping) {
+        this.node = node;
+        this.schedule = schedule;
+        this.run = run;
+        this.isStopping = isStopping;
+    }
+
+    /** Takes the backup and records the result. If that fails, the run is later taken over. */
+    void execute() {
+        try {
+            groups = node.groups().get();
+            try (BackupRepository repository = BackupRepository.open(schedule.target())) {
+                Series series = node.series(repository, schedule);
+                // Free the space of interrupted runs first, in case they have filled the target.
+                Optional<String> unused = prune(series);
+                ClusterRun ended = recordBackup(backUp(series));
+                prune(series).ifPresent(problem -> recordPruningProblem(ended, problem));
+            }
+        } catch (RuntimeException | LinkageError e) {
+            if (!isStopping.getAsBoolean()) {
+                recordFailure(describe(e));
+            }
+        }
+    }
+
+    /** Returns the message of an expected failure. An unexpected one is logged. */
+    static String describe(Throwable failure) {
+        if (failure instanceof ManagementException || failure instanceof WaystationException) {
+            return String.valueOf(failure.getMessage());
+        }
+        LOG.error("Internal error in a cluster backup", failure);
+        return "Internal error: " + failure;
+    }
+
+    private ClusterBackup backUp(Series series) {
+        Optional<ClusterBackup> base =
+                series.runs().stream()
+                        .filter(id -> id.compareTo(run.id()) < 0)
+                        .findFirst()
+                        .flatMap(series::manifest);
+        byte[] controllerState;
+        // Repeat until the copies match the groups that the controller's state lists.
+        do {
+            copies.keySet().retainAll(names(groups));
+            for (BrokerGroup group : groups) {
+                if (!copies.containsKey(group.name())) {
+                    copies.put(
+                            group.name(),
+                            copy(group, base.flatMap(found -> found.group(group.name()))));
+                }
+            }
+            controllerState = node.controllerState().get();
+            groups = node.groups().get();
+        } while (!copies.keySet().equals(names(groups)));
+        if (copies.isEmpty()) {
+            throw new ManagementException(
+                    Reason.FAILED, "No broker group is running; check 'waystation cluster status'");
+        }
+        update(RunLedger::isRunning, ledger -> ledger, _ -> Map.of());
+        return series.complete(
+                run.id(),
+                node.clusterName(),
+                run.startedMs(),
+                List.copyOf(copies.values()),
+                controllerState);
+    }
+
+    private static Set<String> names(List<BrokerGroup> groups) {
+        return groups.stream().map(BrokerGroup::name).collect(Collectors.toSet());
+    }
+
+    /** Tries a group's replicas until one gives a confirmed copy, or else an unconfirmed one. */
+    private GroupCopy copy(BrokerGroup group, Optional<GroupCopy> base) {
+        List<String> failures = new ArrayList<>();
+        GroupCopy best = null;
+        for (String replica : candidates(group, base.map(GroupCopy::node).orElse(""))) {
+            try {
+                GroupCopy copy =
+                        copyOn(
+                                replica,
+                                new GroupCopier.Request(run.id(), group.name(), base.orElse(null)));
+                if (copy.isConfirmed()) {
+                    return copy;
+                }
+                best = best == null || copy.position() > best.position() ? copy : best;
+            } catch (ManagementException e) {
+                requireActive();
+                LOG.warn(
+                        "Node {} failed to back up group {}: {}",
+                        replica,
+                        group.name(),
+                        e.getMessage());
+                failures.add(replica + ": " + e.getMessage());
+            }
+        }
+        if (best == null) {
+            throw new ManagementException(
+                    Reason.FAILED,
+                    "No replica of group "
+                            + group.name()
+                            + " could be backed up. "
+                            + String.join("; ", failures));
+        }
+        return best;
+    }
+
+    /**
+     * Orders a group's replicas by preference: those in sync, then the one that the base was copied
+     * from, because only its files match the base, then slaves before the master.
+     */
+    static List<String> candidates(BrokerGroup group, String baseNode) {
+        return group.replicas().stream()
+                .sorted(
+                        Comparator.comparing(
+                                        (Replica replica) ->
+                                                replica.state() == Replica.State.SILENT)
+                                .thenComparing(replica -> !replica.inSync())
+                                .thenComparing(replica -> !replica.node().equals(baseNode))
+                                .thenComparing(replica -> replica.state() == Replica.State.MASTER))
+                .map(Replica::node)
+                .toList();
+    }
+
+    private GroupCopy copyOn(String replica, GroupCopier.Request request) {
+        long steps = -1;
+        long advancedNs = 0;
+        long publishedNs = System.nanoTime() - PUBLISH_INTERVAL_NS;
+        while (true) {
+            requireActive();
+            GroupCopier.Status status = node.calls().call(replica, GroupCopier.COPY, request);
+            if (status.result() != null) {
+                return status.result();
+            }
+            long nowNs = System.nanoTime();
+            if (status.steps() != steps) {
+                steps = status.steps();
+                advancedNs = nowNs;
+            } else if (nowNs - advancedNs > TimeUnit.MINUTES.toNanos(STALL_MINUTES_MAX)) {
+                throw new ManagementException(
+                        Reason.FAILED,
+                        "The copy made no progress for "
+                                + STALL_MINUTES_MAX
+                                + " minutes; check the node's disk and the target");
+            }
+            if (nowNs - publishedNs >= PUBLISH_INTERVAL_NS) {
+                publishedNs = nowNs;
+                publish(
+                        new ClusterRun.Progress(
+                                copies.size(),
+                                groups.size(),
+                                request.group(),
+                                replica,
+                                status.bytesDone(),
+                                status.bytesTotal()));
+            }
+        }
+    }
+
+    private void requireActive() {
+        if (isStopping.getAsBoolean()
+                || !RunLedger.in(node.shared().current()).isRunning(run.id())) {
+            throw replaced();
+        }
+    }
+
+    private void publish(ClusterRun.Progress progress) {
+        try {
+            update(RunLedger::isRunning, ledger -> ledger.with(run.with(progress)), _ -> Map.of());
+        } catch (ManagementException e) {
+            LOG.debug("Failed to publish the progress of backup {}: {}", run.id(), e.getMessage());
+        }
+    }
+
+    /** Deletes old backups and leftovers, and returns the problem if that fails. */
+    private Optional<String> prune(Series series) {
+        try {
+            Pruning plan = Pruning.plan(series, run.id(), schedule.keep());
+            // The plan is valid only if no later run had started by now.
+            update(RunExecution::isNewest, ledger -> ledger, _ -> Map.of());
+            plan.execute();
+            return Optional.empty();
+        } catch (ManagementException e) {
+            LOG.warn("Old backups were not deleted: {}", e.getMessage());
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    private static boolean isNewest(RunLedger ledger, String id) {
+        return ledger.newest().filter(newest -> newest.id().equals(id)).isPresent();
+    }
+
+    private ClusterRun recordBackup(ClusterBackup backup) {
+        ClusterRun ended = run.completed(backup, node.clock().millis());
+        boolean isGood = backup.warnings().isEmpty();
+        List<String> reported =
+                backup.groups().stream()
+                        .filter(copy -> isGood || !copy.isConfirmed())
+                        .map(GroupCopy::group)
+                        .toList();
+        update(
+                RunLedger::isRunning,
+                ledger -> (isGood ? ledger.withVerified(backup) : ledger).with(ended),
+                shared -> LastBackups.changes(shared, reported, isGood, ended.endedMs()));
+        LOG.info("Cluster backup {} is complete. {}", backup.id(), ended.message());
+        node.audit().accept(ended);
+        return ended;
+    }
+
+    private void recordPruningProblem(ClusterRun ended, String problem) {
+        String message = (ended.message() + " Old backups were not deleted: " + problem).strip();
+        try {
+            update(
+                    RunExecution::isNewest,
+                    ledger -> ledger.with(ended.withMessage(message)),
+                    _ -> Map.of());
+        } catch (ManagementException e) {
+            LOG.debug("Failed to record a problem of backup {}: {}", run.id(), e.getMessage());
+        }
+    }
+
+    private void recordFailure(String reason) {
+        LOG.error("Cluster backup {} failed: {}", run.id(), reason);
+        ClusterRun ended = run.failed(reason, node.clock().millis());
+        try {
+            update(
+                    RunLedger::isRunning,
+                    ledger -> ledger.with(ended),
+                    shared -> {
+                        Set<String> affected = new HashSet<>(names(groups));
+                        if (affected.isEmpty()) {
+                            RunLedger.in(shared)
+                                    .verified()
+                                    .forEach(known -> affected.add(known.group()));
+                        }
+                        return LastBackups.changes(shared, affected, false, ended.endedMs());
+                    });
+            node.audit().accept(ended);
+        } catch (ManagementException e) {
+            LOG.debug("Failed to record the end of backup {}: {}", run.id(), e.getMessage());
+        }
+    }
+
+    /**
+     * Writes the history through the controller, provided that this run satisfies a condition. Even
+     * an unchanged history is written, which proves that the condition held at that moment.
+     */
+    private void update(
+            BiPredicate<RunLedger, String> condition,
+            UnaryOperator<RunLedger> change,
+            Function<KeyValues, Map<String, String>> otherChanges) {
+        node.shared()
+                .change(
+                        shared -> {
+                            RunLedger ledger = RunLedger.in(shared);
+                            if (!condition.test(ledger, run.id())) {
+                                throw replaced();
+                            }
+                            Map<String, String> changes =
+                                    RunLedger.STORED.changes(shared, change.apply(ledger));
+                            changes.putAll(otherChanges.apply(shared));
+                            return changes;
+                        });
+    }
+
+    private static ManagementException replaced() {
+        return new ManagementException(Reason.CONFLICT, "The backup was cancelled or taken over");
+    }
+}

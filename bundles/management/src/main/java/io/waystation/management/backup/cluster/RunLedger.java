@@ -1,0 +1,122 @@
+package io.waystation.management.backup.cluster;
+
+import io.waystation.controller.KeyValues;
+import io.waystation.management.backup.repository.ClusterBackup;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The shared history of cluster backups. Immutable.
+ *
+ * @param verified the groups of the newest good backup
+ * @param isTargetNew whether no run has started since the target or its passphrase changed
+ * @param runs the latest runs, oldest first; only the last one can be in progress
+ */
+record RunLedger(List<VerifiedGroup> verified, boolean isTargetNew, List<ClusterRun> runs) {
+    static final StoredDocument<RunLedger> STORED =
+            new StoredDocument<>("backups.state.", RunLedger.class);
+
+    private static final int RUNS_MAX = 20;
+    private static final long RETRY_DELAY_MS_MAX = TimeUnit.MINUTES.toMillis(15);
+    private static final DateTimeFormatter ID =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    static RunLedger in(KeyValues shared) {
+        return STORED.read(shared).orElse(new RunLedger(List.of(), true, List.of()));
+    }
+
+    Optional<ClusterRun> newest() {
+        return runs.isEmpty() ? Optional.empty() : Optional.of(runs.getLast());
+    }
+
+    Optional<ClusterRun> running() {
+        return newest().filter(run -> run.state() == ClusterRun.State.RUNNING);
+    }
+
+    boolean isRunning(String id) {
+        return running().filter(run -> run.id().equals(id)).isPresent();
+    }
+
+    /** Returns when the next backup is due; empty if backups are taken only on request. */
+    OptionalLong nextMs(Schedule schedule, long nowMs) {
+        long intervalMs = TimeUnit.MINUTES.toMillis(schedule.intervalMinutes());
+        if (intervalMs == 0) {
+            return OptionalLong.empty();
+        }
+        if (isTargetNew || runs.isEmpty()) {
+            return OptionalLong.of(nowMs);
+        }
+        ClusterRun last = runs.getLast();
+        long dueMs =
+                switch (last.state()) {
+                    case RUNNING, DONE -> last.startedMs() + intervalMs;
+                    case UNCONFIRMED, FAILED ->
+                            last.endedMs() + Math.min(intervalMs, RETRY_DELAY_MS_MAX);
+                };
+        // A run that a wrong clock dated far in the future must not suspend the schedule.
+        return OptionalLong.of(dueMs > nowMs + 2 * intervalMs ? nowMs : dueMs);
+    }
+
+    /** Adds a new run. No other run may be in progress. */
+    RunLedger start(String coordinator, long nowMs) {
+        long earliestMs =
+                newest().map(last -> ID.parse(last.id(), Instant::from).toEpochMilli() + 1_000)
+                        .orElse(0L);
+        List<ClusterRun> next =
+                new ArrayList<>(runs.subList(Math.max(0, runs.size() - RUNS_MAX + 1), runs.size()));
+        next.add(
+                new ClusterRun(
+                        ID.format(Instant.ofEpochMilli(Math.max(nowMs, earliestMs))),
+                        ClusterRun.State.RUNNING,
+                        coordinator,
+                        nowMs,
+                        0,
+                        0,
+                        0,
+                        "",
+                        null));
+        return new RunLedger(verified, false, next);
+    }
+
+    /** Replaces the run that has the same id. */
+    RunLedger with(ClusterRun changed) {
+        return new RunLedger(
+                verified,
+                isTargetNew,
+                runs.stream().map(run -> run.id().equals(changed.id()) ? changed : run).toList());
+    }
+
+    /** Fails the run that is in progress, if there is one. */
+    RunLedger interrupted(String reason, long nowMs) {
+        return running().map(run -> with(run.failed(reason, nowMs))).orElse(this);
+    }
+
+    RunLedger withNewTarget(long nowMs) {
+        return new RunLedger(verified, true, runs)
+                .interrupted("Cancelled, because the schedule was changed", nowMs);
+    }
+
+    RunLedger withVerified(ClusterBackup backup) {
+        return new RunLedger(
+                backup.groups().stream()
+                        .map(
+                                copy ->
+                                        new VerifiedGroup(
+                                                copy.group(),
+                                                copy.timeMs(),
+                                                copy.node(),
+                                                copy.bytes()))
+                        .toList(),
+                isTargetNew,
+                runs);
+    }
+}

@@ -1,0 +1,76 @@
+package io.waystation.management.backup.cluster;
+
+import io.waystation.management.Default;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.backup.repository.BackupTarget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A request to set the backup schedule. {@link BackupTarget} describes the target's components.
+ *
+ * @param secretKey null to keep the stored one
+ * @param passphrase null to keep the stored one; empty for no encryption
+ * @param intervalMinutes the time between backups; 0 to back up only on request
+ * @param keep the number of good backups to keep
+ * @param changePassphrase confirms that existing backups still need the previous passphrase
+ */
+public record ScheduleRequest(
+        String location,
+        @Default("") String endpoint,
+        @Default("") String region,
+        @Default("") String accessKey,
+        @Nullable String secretKey,
+        @Default("") String caCertificate,
+        @Nullable String passphrase,
+        @Default("1440") int intervalMinutes,
+        @Default("7") int keep,
+        @Default("false") boolean changePassphrase) {
+    private static final int PASSPHRASE_CHARS_MIN = 12;
+
+    /** Validates the request, and fills in the secrets that it omits. */
+    Schedule resolve(Optional<Schedule> stored) {
+        String storedPassphrase = stored.map(old -> old.target().passphrase()).orElse("");
+        String storedKey =
+                stored.map(Schedule::target)
+                        .filter(old -> old.accessKey().equals(accessKey.strip()))
+                        .map(BackupTarget::secretKey)
+                        .orElse("");
+        BackupTarget target =
+                new BackupTarget(
+                        location,
+                        endpoint,
+                        region,
+                        accessKey,
+                        Objects.requireNonNullElse(secretKey, storedKey),
+                        caCertificate,
+                        Objects.requireNonNullElse(passphrase, storedPassphrase));
+        if (passphrase != null
+                && !passphrase.isEmpty()
+                && target.passphrase().length() < PASSPHRASE_CHARS_MIN) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "A passphrase must have at least " + PASSPHRASE_CHARS_MIN + " characters");
+        }
+        if (!changePassphrase
+                && !storedPassphrase.isEmpty()
+                && !storedPassphrase.equals(target.passphrase())) {
+            throw new ManagementException(
+                    Reason.CONFLICT,
+                    "Existing backups will still need the previous passphrase, and will no longer"
+                            + " be deleted automatically. Keep that passphrase, and confirm the"
+                            + " change");
+        }
+        return new Schedule(target, intervalMinutes, keep);
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+        return "ScheduleRequest[" + location + "]";
+    }
+}

@@ -1,0 +1,120 @@
+package io.waystation.management.backup.cluster;
+
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.backup.repository.BackupRepository;
+import io.waystation.management.backup.repository.BackupTarget;
+import io.waystation.management.rpc.NodeCall;
+import io.waystation.spi.NodeId;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+
+/** Tests that all nodes can use a target, and that they see the same one. Thread-safe. */
+final class TargetProbe {
+    private static final NodeCall<Request, Response> PROBE =
+            new NodeCall<>("backup.probe", Request.class, Response.class, Duration.ofSeconds(55));
+
+    /** The request to find another node's test object, and to write one's own. */
+    record Request(BackupTarget target, String object, String writer) {}
+
+    record Response(String node) {}
+
+    private final BackupNode node;
+
+    TargetProbe(BackupNode node) {
+        this.node = node;
+        node.calls().serve(PROBE, this::probe);
+    }
+
+    /**
+     * Tests a target from this node and from all reachable ones, and then marks it for use.
+     *
+     * @return the nodes that were unreachable
+     * @throws ManagementException with the first problem
+     */
+    List<String> verify(BackupTarget target) {
+        checkDirectory(target);
+        Map<Boolean, List<String>> byReachability =
+                node.transport().nodes().stream()
+                        .map(NodeId::value)
+                        .filter(id -> !id.equals(node.id()))
+                        .sorted()
+                        .collect(Collectors.partitioningBy(node.calls()::isReachable));
+        try (BackupRepository repository = BackupRepository.open(target)) {
+            repository.test(
+                    object ->
+                            probeAll(
+                                    byReachability.getOrDefault(true, List.of()),
+                                    new Request(target.withPassphrase(""), object, node.id())));
+            repository.mark();
+        }
+        return byReachability.getOrDefault(false, List.of());
+    }
+
+    private void probeAll(List<String> nodes, Request request) {
+        Map<String, ManagementException> problems = new ConcurrentSkipListMap<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (String other : nodes) {
+                threads.execute(
+                        () -> {
+                            try {
+                                Response unused = node.calls().call(other, PROBE, request);
+                            } catch (ManagementException e) {
+                                problems.put(other, e);
+                            }
+                        });
+            }
+        }
+        problems.forEach(
+                (other, problem) -> {
+                    throw new ManagementException(
+                            problem.reason(), other + ": " + problem.getMessage(), problem);
+                });
+    }
+
+    private Response probe(Request request) {
+        checkDirectory(request.target());
+        try (BackupRepository repository = BackupRepository.open(request.target())) {
+            if (!repository.has(request.object())) {
+                throw new ManagementException(
+                        Reason.INVALID,
+                        "%s is not shared with node %s; mount the same file system on all nodes, or use a bucket"
+                                .formatted(request.target().location(), request.writer()));
+            }
+            repository.test(_ -> {});
+        }
+        return new Response(node.id());
+    }
+
+    private void checkDirectory(BackupTarget target) {
+        if (target.inBucket()) {
+            return;
+        }
+        Path directory = Path.of(target.location());
+        try {
+            if (directory.toRealPath().startsWith(node.data().toRealPath())) {
+                throw new ManagementException(
+                        Reason.INVALID,
+                        directory
+                                + " is inside the data directory and would be lost with it; choose"
+                                + " another");
+            }
+        } catch (IOException e) {
+            throw new ManagementException(
+                    Reason.INVALID,
+                    "The directory "
+                            + directory
+                            + " does not exist or is not accessible; create or mount it on all"
+                            + " nodes, or use a bucket",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package io.waystation.management.backup.repository;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.management.ManagementException;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
+import io.waystation.spi.store.BackupOrigin;
+import io.waystation.spi.store.BackupSink;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+final class BackupRepositoryTest {
+    private static final String CLUSTER = "cluster-a";
+    private static final String PASSPHRASE = "fixture passphrase";
+    private static final String GROUP = "g1";
+
+    @TempDir Path root;
+    @TempDir Path scratch;
+
+    @Test
+    void unchangedFilesAreStoredOnceAndOutliveTheirFirstBackup() throws IOException {
+        byte[] large = new byte[GroupUpload.BLOB_BYTES_MAX + 1];
+        new Random(1).nextBytes(large);
+        Series series = series(CLUSTER, "");
+        backUp(series, 1, true, large, bytes("old"));
+        ClusterBackup second = backUp(series, 2, true, large, bytes("newer"), new byte[0]);
+        assertEquals(5, second.groups().getFirst().bytesAdded());
+
+        Pruning.plan(series, run(2), 1).execute();
+        assertEquals(List.of(run(2)), series.runs());
+        assertEquals(2, series.names("data").filter(name -> name.startsWith(run(1))).count());
+        Path copy = download("", second);
+        assertArrayEquals(large, Files.readAllBytes(copy.resolve("d/0")));
+        assertEquals("newer", Files.readString(copy.resolve("d/1")));
+        assertEquals(0, Files.size(copy.resolve("d/2")));
+    }
+
+    @Test
+    void damageToTheBaseDoesNotSpread() throws IOException {
+        Series series = series(CLUSTER, "");
+        ClusterBackup first = backUp(series, 1, true, bytes("segment"));
+        Files.writeString(fileOf(series, first, 0), "sigment");
+        ClusterBackup second = backUp(series, 2, true, bytes("segment"));
+        assertEquals("segment", Files.readString(download("", second).resolve("d/0")));
+        assertFails("missing or damaged", () -> download("", first));
+    }
+
+    @Test
+    void pruningRemovesLeftoversButNothingOfTheCurrentRunOrOfAnotherCluster() throws IOException {
+        Series series = series(CLUSTER, "");
+        Series other = series("cluster-b", "");
+        ClusterBackup foreign = backUp(other, 1, true, bytes("foreign"));
+        Blob leftover = series.add(run(1), bytes("interrupted"));
+        backUp(series, 2, true, bytes("kept"));
+        Blob running = series.add(run(3), bytes("running"));
+        Pruning.plan(series, run(3), 1).execute();
+        assertEquals(Optional.empty(), series.read(leftover));
+        assertTrue(series.read(running).isPresent());
+        assertEquals("foreign", Files.readString(download("", foreign).resolve("d/0")));
+        assertEquals(2, open("").list().backups().size());
+    }
+
+    @Test
+    void unconfirmedAndBrokenBackupsNeverDisplaceTheLastGoodOne() throws IOException {
+        Series series = series(CLUSTER, "");
+        ClusterBackup good = backUp(series, 1, true, bytes("good"));
+        Files.delete(fileOf(series, backUp(series, 2, true, bytes("lacks a blob")), 0));
+        backUp(series, 3, true, bytes("lacks a manifest"));
+        Files.writeString(root.resolve(CLUSTER + "/backups/" + run(3)), "damaged");
+        backUp(series, 4, false, bytes("unconfirmed"));
+        backUp(series, 5, false, bytes("unconfirmed again"));
+        Pruning.plan(series, run(5), 1).execute();
+        assertEquals(List.of(run(5), run(3), run(2), run(1)), series.runs());
+        assertEquals("good", Files.readString(download("", good).resolve("d/0")));
+        assertEquals(1, open("").list().unreadable().size());
+    }
+
+    @Test
+    void aPlanThatIsExecutedLateSparesLaterBackups() throws IOException {
+        Series series = series(CLUSTER, "");
+        backUp(series, 1, true, bytes("shared"), bytes("returns"));
+        backUp(series, 2, true, bytes("shared"));
+        Pruning late = Pruning.plan(series, run(2), 1);
+        ClusterBackup third = backUp(series, 3, true, bytes("shared"), bytes("returns"));
+        late.execute();
+        assertEquals("returns", Files.readString(download("", third).resolve("d/1")));
+    }
+
+    @Test
+    void aBackupWithAMissingBlobGetsNoManifest() throws IOException {
+        Series series = series(CLUSTER, "");
+        GroupCopy copy = upload(series, 1, true, bytes("lost"));
+        series.delete(
+                "data/"
+                        + series.index(copy)
+                                .orElseThrow()
+                                .blobs()
+                                .findFirst()
+                                .orElseThrow()
+                                .name());
+        assertFails(
+                "are missing",
+                () -> series.complete(run(1), "C", 1, List.of(copy), bytes("state")));
+        assertEquals(List.of(), series.runs());
+    }
+
+    @Test
+    void encryptionHidesAllContentAndDetectsTampering() throws IOException {
+        Series series = series(CLUSTER, PASSPHRASE);
+        ClusterBackup backup =
+                backUp(series, 1, true, bytes("first message"), bytes("other message"));
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+                assertFalse(content.matches("(?s).*(message|controller|sha256).*"), file::toString);
+            }
+        }
+        assertEquals(
+                "controller",
+                new String(open(PASSPHRASE).controllerState(backup), StandardCharsets.UTF_8));
+        for (String wrong : List.of("", "wrong passphrase")) {
+            assertEquals(List.of(), open(wrong).list().backups());
+            assertTrue(open(wrong).list().unreadable().getFirst().contains("another passphrase"));
+            assertFails("another passphrase", () -> open(wrong).find(backup.id()));
+        }
+
+        Path manifest = root.resolve(series.name() + "/backups/" + run(1));
+        Files.copy(manifest, manifest.resolveSibling(run(2)));
+        assertEquals(List.of(backup), open(PASSPHRASE).list().backups());
+        Path first = fileOf(series, backup, 0);
+        byte[] intact = Files.readAllBytes(first);
+        for (byte[] tampered :
+                List.of(
+                        Files.readAllBytes(fileOf(series, backup, 1)),
+                        Arrays.copyOf(intact, intact.length - 1),
+                        new byte[0])) {
+            Files.write(first, tampered);
+            assertFails("missing or damaged", () -> download(PASSPHRASE, backup));
+        }
+    }
+
+    @Test
+    void readsVersionOne() throws IOException {
+        Properties objects = new Properties();
+        try (InputStream in = getClass().getResourceAsStream("series-v1.properties")) {
+            objects.load(in);
+        }
+        objects.forEach(
+                (key, value) ->
+                        new DirectoryStore(root)
+                                .put((String) key, Base64.getDecoder().decode((String) value)));
+        List<ClusterBackup> backups = open(PASSPHRASE).list().backups();
+        assertEquals(
+                List.of(false, true), backups.stream().map(ClusterBackup::isEncrypted).toList());
+        for (ClusterBackup backup : backups) {
+            assertEquals("fixture", Files.readString(download(PASSPHRASE, backup).resolve("d/0")));
+            assertArrayEquals(bytes("controller"), open(PASSPHRASE).controllerState(backup));
+        }
+    }
+
+    @Test
+    void rejectsMalformedTargetsWithoutRevealingSecrets() {
+        for (String location :
+                List.of(
+                        "",
+                        "relative",
+                        "s3://",
+                        "s3://Upper",
+                        "s3://bucket/../x",
+                        "s3://key:hidden@bucket")) {
+            assertFails("The location must be", () -> bucket(location, "https://127.0.0.1"));
+        }
+        for (String endpoint :
+                List.of(
+                        "",
+                        "127.0.0.1",
+                        "https://key:hidden@127.0.0.1",
+                        "https://127.0.0.1/bucket",
+                        "http://127.0.0.1:99999")) {
+            assertFails("The endpoint must be", () -> bucket("s3://bucket", endpoint));
+        }
+        assertEquals("", bucket("s3://bucket/", "https://127.0.0.1").prefix());
+        assertEquals("a/b/", bucket("s3://bucket/a/b", "https://127.0.0.1").prefix());
+        assertFalse(bucket("s3://bucket", "https://127.0.0.1").toString().contains("hidden"));
+    }
+
+    private static BackupTarget bucket(String location, String endpoint) {
+        return new BackupTarget(location, endpoint, "r", "key", "hidden", "", "hidden");
+    }
+
+    private static void assertFails(String expected, Runnable work) {
+        String message = assertThrows(ManagementException.class, work::run).getMessage();
+        assertTrue(message.contains(expected) && !message.contains("hidden"), message);
+    }
+
+    private BackupRepository open(String passphrase) {
+        return BackupRepository.open(BackupTarget.directory(root).withPassphrase(passphrase));
+    }
+
+    private Series series(String cluster, String passphrase) {
+        return open(passphrase).series(cluster);
+    }
+
+    private static String run(int number) {
+        return "20300101T00000" + number + "Z";
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private ClusterBackup backUp(Series series, int number, boolean isConfirmed, byte[]... files)
+            throws IOException {
+        return series.complete(
+                run(number),
+                "C",
+                number,
+                List.of(upload(series, number, isConfirmed, files)),
+                bytes("controller"));
+    }
+
+    private GroupCopy upload(Series series, int number, boolean isConfirmed, byte[]... files)
+            throws IOException {
+        GroupUpload upload =
+                new GroupUpload(
+                        series,
+                        run(number),
+                        series.runs().stream()
+                                .findFirst()
+                                .flatMap(series::manifest)
+                                .flatMap(base -> base.group(GROUP)));
+        for (int i = 0; i < files.length; i++) {
+            assertEquals(
+                    Blob.sha256(files[i]),
+                    upload.add(
+                            "d/" + i, Files.write(scratch.resolve("source"), files[i]), _ -> {}));
+        }
+        return upload.finish(
+                new BackupSink.Result(
+                        new BackupOrigin(
+                                new NodeId("n1"),
+                                new GroupName(GROUP),
+                                "sync",
+                                number,
+                                isConfirmed),
+                        number));
+    }
+
+    private Path fileOf(Series series, ClusterBackup backup, int blob) {
+        return root.resolve(
+                series.name()
+                        + "/data/"
+                        + series.index(backup.groups().getFirst())
+                                .orElseThrow()
+                                .blobs()
+                                .toList()
+                                .get(blob)
+                                .name());
+    }
+
+    private Path download(String passphrase, ClusterBackup backup) {
+        Path directory = scratch.resolve(UUID.randomUUID().toString());
+        open(passphrase)
+                .download(open(passphrase).find(backup.id()), GROUP, directory, (_, _) -> {});
+        return directory;
+    }
+}

@@ -1,0 +1,137 @@
+package io.waystation.webapp.ui.data;
+
+import com.vaadin.flow.component.html.H3;
+import com.vaadin.flow.component.html.Paragraph;
+import com.vaadin.flow.component.html.Span;
+import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+
+import io.waystation.management.backup.cluster.ClusterBackupStatus;
+import io.waystation.management.backup.cluster.ClusterRun;
+import io.waystation.management.backup.cluster.VerifiedGroup;
+import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.Status;
+
+/** Shows the cluster's backup schedule, each group's newest backup and the history. */
+final class ClusterBackupsPanel extends VerticalLayout {
+    private static final long serialVersionUID = 1;
+
+    private final Span summary = new Span();
+    private final Paragraph unencrypted = new Paragraph(getTranslation("schedule.unencrypted"));
+    private final Paragraph problem = new Paragraph();
+    private final Rows<VerifiedGroup> groups = new Rows<>(VerifiedGroup::group);
+    private final Rows<ClusterRun> runs = new Rows<>(ClusterRun::id);
+
+    ClusterBackupsPanel() {
+        setPadding(false);
+        setAlignItems(Alignment.STRETCH);
+        summary.setId("schedule");
+        unencrypted.addClassName("problem");
+        problem.setId("backup-problem");
+        problem.addClassName("problem");
+        add(
+                summary,
+                unencrypted,
+                problem,
+                groupGrid(),
+                new H3(getTranslation("clusterBackups.history")),
+                runGrid());
+    }
+
+    private DataGrid<VerifiedGroup> groupGrid() {
+        DataGrid<VerifiedGroup> grid = new DataGrid<>(groups);
+        grid.setId("backup-groups");
+        grid.setAllRowsVisible(true);
+        grid.text("overview.group", VerifiedGroup::group);
+        grid.badge(
+                "overview.state",
+                group ->
+                        group.takenMs() == 0
+                                ? Status.WARNING.badge(getTranslation("clusterBackups.none"))
+                                : Status.OK.badge(getTranslation("clusterBackup.DONE")));
+        grid.time("clusterBackups.newest", VerifiedGroup::takenMs);
+        grid.text("clusterBackups.source", VerifiedGroup::node);
+        grid.quantity(
+                "clusterBackups.size",
+                group -> group.takenMs() == 0 ? -1 : group.bytes(),
+                Formats::bytes);
+        return grid;
+    }
+
+    private DataGrid<ClusterRun> runGrid() {
+        DataGrid<ClusterRun> grid = new DataGrid<>(runs);
+        grid.setId("cluster-backups");
+        grid.setAllRowsVisible(true);
+        grid.whenEmpty("clusterBackups.empty");
+        grid.time("backups.started", ClusterRun::startedMs);
+        grid.badge("overview.state", this::state);
+        grid.quantity(
+                "clusterBackups.duration",
+                run -> run.endedMs() == 0 ? -1 : run.endedMs() - run.startedMs(),
+                Formats::duration);
+        grid.quantity(
+                "clusterBackups.size", run -> run.bytes() == 0 ? -1 : run.bytes(), Formats::bytes);
+        grid.quantity(
+                "clusterBackups.added",
+                run -> run.bytes() == 0 ? -1 : run.bytesAdded(),
+                Formats::bytes);
+        grid.text("clusterBackups.coordinator", ClusterRun::coordinator);
+        grid.text("clusterBackups.details", this::details);
+        return grid;
+    }
+
+    private Span state(ClusterRun run) {
+        Status status =
+                switch (run.state()) {
+                    case RUNNING -> Status.INFO;
+                    case DONE -> run.message().isEmpty() ? Status.OK : Status.WARNING;
+                    case UNCONFIRMED -> Status.WARNING;
+                    case FAILED -> Status.ERROR;
+                };
+        return status.badge(getTranslation("clusterBackup." + run.state()));
+    }
+
+    private String details(ClusterRun run) {
+        ClusterRun.Progress progress = run.progress();
+        return progress == null
+                ? ErrorMessages.translate(run.message())
+                : getTranslation(
+                        "clusterBackups.progress",
+                        progress.group(),
+                        progress.groupsDone() + 1,
+                        progress.groups(),
+                        progress.node(),
+                        Formats.bytes(progress.bytesDone()),
+                        Formats.bytes(progress.bytesTotal() == 0 ? -1 : progress.bytesTotal()));
+    }
+
+    void show(ClusterBackupStatus status) {
+        ClusterBackupStatus.Settings schedule = status.schedule();
+        summary.setText(
+                schedule == null
+                        ? getTranslation("schedule.none")
+                        : describe(schedule, status.nextMs()));
+        unencrypted.setVisible(schedule != null && !schedule.isEncrypted());
+        String message = status.runs().isEmpty() ? "" : status.runs().getLast().message();
+        problem.setText(ErrorMessages.translate(message));
+        problem.setVisible(!message.isEmpty());
+        groups.show(status.groups());
+        runs.show(status.runs().reversed());
+    }
+
+    private String describe(ClusterBackupStatus.Settings schedule, long nextMs) {
+        String target =
+                getTranslation(
+                        schedule.isEncrypted() ? "schedule.summaryEncrypted" : "schedule.summary",
+                        schedule.location(),
+                        schedule.keep());
+        return target
+                + " "
+                + (schedule.intervalMinutes() == 0
+                        ? getTranslation("schedule.onRequest")
+                        : getTranslation(
+                                "schedule.next", schedule.intervalMinutes(), Formats.time(nextMs)));
+    }
+}
