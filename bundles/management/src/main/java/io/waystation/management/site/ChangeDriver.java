@@ -41,7 +41,7 @@ final class ChangeDriver {
                                 && change.isAtLastStep()
                                 && view.other().isEmpty()
                                 && hasLasted(change, LINGER_MS)))) {
-            unpair(view.ledger());
+            unpair(view.ledger(), view.other().isPresent());
         } else if (isOrigin
                 && !change.isDone()
                 && exchange.waitingFor(view).isEmpty()
@@ -74,9 +74,11 @@ final class ChangeDriver {
         return System.nanoTime() - timedSinceNs >= TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
-    private void unpair(SiteLedger ledger) {
+    private void unpair(SiteLedger ledger, boolean isOtherSiteInformed) {
         SiteChange change = ledger.change();
-        if (!change.forced() && local.reaches(SiteConfiguration.WITNESS_SITE)) {
+        // A primary that does not know of the change still needs the witness for its lease.
+        if ((!change.forced() || isOtherSiteInformed)
+                && local.reaches(SiteConfiguration.WITNESS_SITE)) {
             try {
                 ledger.configuration()
                         .witness()

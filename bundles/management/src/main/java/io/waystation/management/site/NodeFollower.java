@@ -14,9 +14,11 @@ import java.util.TreeMap;
 record NodeFollower(LocalSite local) {
     /** Proposes to add or remove one node, if the list is out of date and a change can start. */
     void step(SiteExchange.View view) {
+        // Until the site has stored a configuration, the ids alone are no reason to store one.
         SiteLedger ledger =
-                local.updateIfNeeded(
-                        site -> site.withTexts(SiteLedger.Entry.MEMBERS, members(site)));
+                view.ledger().configuration().revision() == 0
+                        ? withMembers(view.ledger())
+                        : local.updateIfNeeded(this::withMembers);
         if (view.obstacle().isPresent()) {
             return;
         }
@@ -30,7 +32,7 @@ record NodeFollower(LocalSite local) {
                             if (local.update(
                                             site ->
                                                     site.change().equals(last)
-                                                            ? site.adopt(next)
+                                                            ? withMembers(site).adopt(next)
                                                             : site)
                                     .change()
                                     .equals(next)) {
@@ -45,20 +47,22 @@ record NodeFollower(LocalSite local) {
     }
 
     /** The ids are stored, because a node can no longer tell its id when it is to be removed. */
-    private Map<String, String> members(SiteLedger ledger) {
+    private SiteLedger withMembers(SiteLedger ledger) {
         Map<String, String> members = new TreeMap<>(ledger.members());
         for (String site : ledger.configuration().sites().keySet()) {
             for (DisasterRecovery.SiteNode node : local.linkNodes(site)) {
-                if (node.reachable() && !node.node().isEmpty()) {
-                    String entry = site + "@" + node.address();
+                String member = site + "/" + node.node();
+                String entry = site + "@" + node.address();
+                boolean isUnknown = !members.containsKey(member) && !members.containsValue(entry);
+                if (!node.node().isEmpty() && (node.reachable() || isUnknown)) {
                     members.values().remove(entry);
-                    members.put(site + "/" + node.node(), entry);
+                    members.put(member, entry);
                 }
             }
         }
         members.values()
                 .retainAll(Addresses.split(ledger.configuration().text(SiteConfiguration.NODES)));
-        return members;
+        return ledger.withTexts(SiteLedger.Entry.MEMBERS, members);
     }
 
     private Optional<Map<String, String>> removal(SiteLedger ledger) {

@@ -8,19 +8,14 @@ import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
-import io.waystation.management.cluster.Polling;
-import io.waystation.management.site.SiteLedger.Entry;
 import io.waystation.management.site.SiteOverview.State;
 import io.waystation.management.site.SitePlan.Kind;
-import io.waystation.spi.GroupName;
 import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Shows and changes the configuration of both sites on behalf of one operator, from any node of
@@ -34,11 +29,10 @@ public final class SiteChanges {
     public static final Action UNPAIR_SITES = administrative("UNPAIR_SITES");
     public static final Action CONTINUE_ALONE = administrative("CONTINUE_ALONE");
 
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(45);
-
     private final ActionContext context;
     private final LocalSite local;
     private final SiteExchange exchange;
+    private final ChangeRunner runner;
 
     /**
      * The result of a change.
@@ -57,6 +51,7 @@ public final class SiteChanges {
         this.context = context;
         this.local = local;
         this.exchange = new SiteExchange(local);
+        this.runner = new ChangeRunner(local, exchange);
     }
 
     private static Action administrative(String name) {
@@ -68,45 +63,7 @@ public final class SiteChanges {
             action = "SEE_SITES",
             summary = "Returns the site settings in force, and the change in progress")
     public SiteOverview overview() {
-        return context.read(Sites.SEE_SITES, this::readOverview);
-    }
-
-    private SiteOverview readOverview() {
-        SiteLedger ledger = local.ledger();
-        String waitingFor = ledger.state() == State.PAIRING ? "site " + ledger.otherSite() : "";
-        if (ledger.state() == State.PAIRED
-                && (!ledger.change().isDone() || ledger.has(Entry.UNCONFIRMED))) {
-            SiteExchange.View view = exchange.exchange();
-            ledger = view.ledger();
-            waitingFor = waitingFor(view);
-        }
-        SiteConfiguration configuration = ledger.configuration();
-        Map<String, String> settings = new TreeMap<>();
-        SiteConfiguration.KEYS.forEach(key -> settings.put(key, configuration.text(key)));
-        SiteChange change = ledger.change();
-        return new SiteOverview(
-                ledger.state(),
-                ledger.site(),
-                ledger.otherSite(),
-                settings,
-                local.groups().stream()
-                        .map(group -> describe(configuration, new GroupName(group)))
-                        .toList(),
-                waitingFor.isEmpty()
-                        ? ""
-                        : ledger.state() == State.PAIRING
-                                ? "the pairing"
-                                : change.isDone() ? "the last change" : change.toString(),
-                waitingFor,
-                ledger.state() == State.PAIRED && change.step() == 0);
-    }
-
-    private static SiteOverview.Group describe(SiteConfiguration configuration, GroupName group) {
-        return new SiteOverview.Group(
-                group.value(),
-                configuration.links(group),
-                configuration.mode(group).name().toLowerCase(Locale.ROOT),
-                configuration.mirrorLoss(group).name().toLowerCase(Locale.ROOT));
+        return context.read(Sites.SEE_SITES, runner::readOverview);
     }
 
     /** Returns what has not followed between the sites, one line each, with its remedy. */
@@ -130,7 +87,8 @@ public final class SiteChanges {
             summary = "Previews a change of the site settings")
     public SitePlan previewSet(Map<String, String> values, @Default("") String group) {
         return context.preview(
-                CHANGE_SITES, () -> new SettingsPlanner(local, view(), values, group).plan());
+                CHANGE_SITES,
+                () -> new SettingsPlanner(local, runner.view(), values, group).plan());
     }
 
     /**
@@ -151,16 +109,16 @@ public final class SiteChanges {
                         "",
                         new TreeMap<>(values).toString()),
                 () -> {
-                    SiteExchange.View view = view();
+                    SiteExchange.View view = runner.view();
                     SettingsPlanner planner = new SettingsPlanner(local, view, values, group);
                     SitePlan plan = planner.plan().checked();
                     Optional<SiteChange> change = planner.change();
-                    change.ifPresent(next -> propose(view, next));
+                    change.ifPresent(next -> runner.propose(view, next));
                     if (!planner.immediate().isEmpty()) {
                         SiteLedger unused =
                                 local.update(
                                         site ->
-                                                requireLink(site)
+                                                ChangeRunner.requireLink(site)
                                                         .stamp(
                                                                 planner.immediate(),
                                                                 System.currentTimeMillis()));
@@ -169,21 +127,15 @@ public final class SiteChanges {
                             plan.steps().stream()
                                     .anyMatch(step -> step.kind() == Kind.ENROL_WITNESS);
                     if (change.isPresent() && !needsToken) {
-                        return new Result(plan, await(change.get()), "");
+                        return new Result(plan, runner.await(change.get()), "");
                     }
                     return new Result(
                             plan,
                             change.isPresent() || local.ledger().change().isDone()
-                                    ? readOverview().waitingFor()
-                                    : unconfirmed(),
+                                    ? runner.readOverview().waitingFor()
+                                    : runner.unconfirmed(),
                             needsToken ? SiteToken.of(local, local.ledger()).encode() : "");
                 });
-    }
-
-    /** Sends the settings to the other site, and returns its name if that fails. */
-    private String unconfirmed() {
-        SiteLedger ledger = exchange.exchange().ledger();
-        return ledger.has(Entry.UNCONFIRMED) ? "site " + ledger.otherSite() : "";
     }
 
     /** Cancels the change in progress, if it has had no effect yet. */
@@ -196,7 +148,7 @@ public final class SiteChanges {
                 CHANGE_SITES,
                 new Change("both sites", "", "cancelled"),
                 () -> {
-                    SiteLedger ledger = pairedView().ledger();
+                    SiteLedger ledger = runner.pairedView().ledger();
                     SiteChange change = ledger.change();
                     if (change.isDone()) {
                         throw new ManagementException(
@@ -226,7 +178,7 @@ public final class SiteChanges {
             action = "ROTATE_LINK_KEY",
             summary = "Previews replacing the link's key")
     public SitePlan previewRotateKey() {
-        return context.preview(ROTATE_LINK_KEY, () -> planRotation(pairedView()));
+        return context.preview(ROTATE_LINK_KEY, () -> planRotation(runner.pairedView()));
     }
 
     @Endpoint(
@@ -238,7 +190,7 @@ public final class SiteChanges {
                 ROTATE_LINK_KEY,
                 new Change("both sites", "", "new key"),
                 () -> {
-                    SiteExchange.View view = pairedView();
+                    SiteExchange.View view = runner.pairedView();
                     SitePlan plan = planRotation(view).checked();
                     SiteChange change =
                             view.ledger()
@@ -247,8 +199,8 @@ public final class SiteChanges {
                                             view.ledger().site(),
                                             SiteChange.Kind.KEY,
                                             Map.of(SiteChange.KEY, local.newKey().pem()));
-                    propose(view, change);
-                    return new Result(plan, await(change), "");
+                    runner.propose(view, change);
+                    return new Result(plan, runner.await(change), "");
                 });
     }
 
@@ -279,7 +231,7 @@ public final class SiteChanges {
                 () -> {
                     State state = local.ledger().state();
                     return state == State.PAIRED
-                            ? new Separation(local, view()).planUnpair(force)
+                            ? new Separation(local, runner.view()).planUnpair(force)
                             : planLeave(state);
                 });
     }
@@ -338,16 +290,16 @@ public final class SiteChanges {
     }
 
     private Result separate(boolean force) {
-        SiteExchange.View view = view();
+        SiteExchange.View view = runner.view();
         Separation separation = new Separation(local, view);
         SitePlan plan = separation.planUnpair(force).checked();
         SiteChange change = view.ledger().change();
         if (!separation.isMutual()) {
-            separation.witnessToStop().ifPresent(this::stopWitness);
+            separation.witnessToStop().ifPresent(runner::stopWitness);
             change =
                     local.update(
                                     site ->
-                                            requireLink(site)
+                                            ChangeRunner.requireLink(site)
                                                     .adopt(
                                                             site.change()
                                                                     .force(
@@ -357,23 +309,9 @@ public final class SiteChanges {
                             .change();
         } else if (change.kind() != SiteChange.Kind.UNPAIR) {
             change = change.propose(view.ledger().site(), SiteChange.Kind.UNPAIR, Map.of());
-            propose(view, change);
+            runner.propose(view, change);
         }
-        return new Result(plan, await(change), "");
-    }
-
-    private void stopWitness(String address) {
-        exchange.retire(new SiteLedger.Retirement(address, Long.MAX_VALUE));
-        if (Polling.until(
-                () -> local.reaches(SiteConfiguration.WITNESS_SITE),
-                reaches -> !reaches,
-                TIMEOUT_NS)) {
-            throw new ManagementException(
-                    Reason.FAILED,
-                    "The witness at "
-                            + address
-                            + " has not stopped voting. See its log, and unpair again");
-        }
+        return new Result(plan, runner.await(change), "");
     }
 
     @Endpoint(
@@ -382,7 +320,8 @@ public final class SiteChanges {
             summary = "Previews continuing after the loss of the other site and the witness")
     public SitePlan previewContinueAlone() {
         return context.preview(
-                CONTINUE_ALONE, () -> new Separation(local, pairedView()).planContinueAlone());
+                CONTINUE_ALONE,
+                () -> new Separation(local, runner.pairedView()).planContinueAlone());
     }
 
     /**
@@ -399,7 +338,7 @@ public final class SiteChanges {
                 CONTINUE_ALONE,
                 new Change(lostSite, "", "lost with the witness"),
                 () -> {
-                    SiteExchange.View view = pairedView();
+                    SiteExchange.View view = runner.pairedView();
                     String other = view.ledger().otherSite();
                     if (!lostSite.equals(other)) {
                         throw new ManagementException(
@@ -412,7 +351,10 @@ public final class SiteChanges {
                     SitePlan plan = separation.planContinueAlone().checked();
                     SiteLedger alone =
                             local.update(
-                                    site -> dropWitness(requireLink(site), separation.waivers()));
+                                    site ->
+                                            dropWitness(
+                                                    ChangeRunner.requireLink(site),
+                                                    separation.waivers()));
                     SiteReport unusedApplied = local.report(alone);
                     Sites.failOverAll(local.link().orElseThrow(), alone.site());
                     return new Result(plan, "site " + other, "");
@@ -429,92 +371,5 @@ public final class SiteChanges {
                         SiteConfiguration.PRIMARY, site.configuration().primary());
         return site.adopt(site.change().force(site.site(), SiteChange.Kind.SETTINGS, values))
                 .stamp(waivers, System.currentTimeMillis());
-    }
-
-    /** Stores a proposal, and checks that no concurrent one has taken precedence. */
-    private void propose(SiteExchange.View view, SiteChange change) {
-        SiteChange last = view.ledger().change();
-        SiteChange stored =
-                local.update(site -> site.change().equals(last) ? site.adopt(change) : site)
-                        .change();
-        if (!stored.equals(change)) {
-            throw conflict(stored);
-        }
-        SiteLedger ledger = exchange.exchange().ledger();
-        if (ledger.state() == State.PAIRED && !ledger.change().isSameAs(change)) {
-            throw conflict(ledger.change());
-        }
-    }
-
-    private static ManagementException conflict(SiteChange winner) {
-        return new ManagementException(
-                Reason.CONFLICT,
-                "Site %s started %s at the same time. This change was not made; repeat it when that one has ended"
-                        .formatted(winner.site(), winner));
-    }
-
-    /** Drives a change while it makes progress, and returns what it is still waiting for. */
-    private String await(SiteChange change) {
-        ChangeDriver driver = new ChangeDriver(local);
-        return Polling.until(
-                () -> {
-                    if (local.ledger().state() != State.PAIRED) {
-                        SiteReport unusedApplied = local.report(local.ledger());
-                        return "";
-                    }
-                    SiteExchange.View view = driver.step();
-                    SiteChange current = view.ledger().change();
-                    if (view.ledger().state() == State.PAIRED
-                            && current.number() == change.number()
-                            && !current.isSameAs(change)) {
-                        throw conflict(current);
-                    }
-                    if (current.kind() == SiteChange.Kind.UNPAIR && current.isDone()) {
-                        return "this site";
-                    }
-                    return current.isDone() || !current.isSameAs(change) ? "" : waitingFor(view);
-                },
-                String::isEmpty,
-                TIMEOUT_NS);
-    }
-
-    private String waitingFor(SiteExchange.View view) {
-        return exchange.waitingFor(view)
-                .orElse(view.ledger().change().isDone() ? "" : "its next step");
-    }
-
-    private SiteExchange.View view() {
-        if (!local.isChangeable()) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "Sites can be changed at run time once the upgrade is finalized. Run"
-                            + " 'waystation cluster finalize-upgrade', first at the mirror");
-        }
-        SiteLedger unused = requireLink(local.refresh());
-        return exchange.exchange();
-    }
-
-    private SiteExchange.View pairedView() {
-        SiteExchange.View view = view();
-        if (view.ledger().state() != State.PAIRED) {
-            throw new ManagementException(
-                    Reason.INVALID,
-                    "The mirror has not joined yet. Enter the token there, or cancel the pairing"
-                            + " with 'waystation dr unpair'");
-        }
-        return view;
-    }
-
-    private static SiteLedger requireLink(SiteLedger ledger) {
-        return switch (ledger.state()) {
-            case PAIRED, PAIRING -> ledger;
-            case WITNESS ->
-                    throw new ManagementException(
-                            Reason.INVALID, "This node is the witness; use a node of either site");
-            case UNPAIRED ->
-                    throw new ManagementException(
-                            Reason.INVALID,
-                            "This site is not paired. Pair it with 'waystation dr pair'");
-        };
     }
 }

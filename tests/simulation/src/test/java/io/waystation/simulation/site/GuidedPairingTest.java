@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Pairs running nodes through the management API, and lets nodes and groups follow. */
 @Tag("full")
@@ -37,7 +37,7 @@ final class GuidedPairingTest {
     }
 
     @Test
-    void refusedTokensChangeNothingAndTheWitnessNeverStopsWrites() throws Exception {
+    void refusedTokensChangeNothingAndNeitherWitnessNorNewKeyStopsWrites() throws Exception {
         nodes.startStandalone("a1", "b1", "c1", "w1");
         nodes.await("a send", () -> nodes.accepts("a1"));
         assertRefused("different names", () -> nodes.invite(Map.of("mirror", "a")));
@@ -69,6 +69,13 @@ final class GuidedPairingTest {
         assertTrue(nodes.accepts("a1"));
 
         nodes.join("w1", token);
+        sendUntil(() -> nodes.api("a1").get("/dr/progress").path("complete").asBoolean());
+        var rotation =
+                CompletableFuture.supplyAsync(
+                        () -> nodes.api("b1").post("/dr/rotate-key", Map.of()),
+                        Thread::startVirtualThread);
+        sendUntil(rotation::isDone);
+        assertEquals("", rotation.join().path("waitingFor").asText());
         nodes.awaitComplete();
         assertEquals(Optional.of(nodes.linkAddress("w1")), nodes.configuration("b1").witness());
         assertEquals("sync", nodes.overview("b1").at("/groups/0/mode").asText());
@@ -141,12 +148,21 @@ final class GuidedPairingTest {
         assertEquals(List.of("g1", "g2"), groups("a1"));
     }
 
+    /** Waits for a condition, and fails if site a refuses a send meanwhile. */
+    private void sendUntil(BooleanSupplier condition) throws Exception {
+        nodes.await(
+                "the change",
+                () -> {
+                    assertTrue(nodes.accepts("a1"));
+                    return condition.getAsBoolean();
+                });
+    }
+
     private List<String> groups(String node) {
         return nodes.overview(node).path("groups").findValuesAsText("group");
     }
 
     private String gaps() {
-        JsonNode page = nodes.api("a1").get("/dr/gaps");
-        return page.toString();
+        return nodes.api("a1").get("/dr/gaps").toString();
     }
 }

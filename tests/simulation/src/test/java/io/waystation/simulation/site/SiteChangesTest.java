@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.site.SiteKeys;
 
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -132,6 +135,39 @@ final class SiteChangesTest {
         nodes.await("the new witness to leave", () -> nodes.configuration("v1").keys().isEmpty());
         assertEquals(Optional.empty(), nodes.configuration("a1").witness());
         assertTrue(nodes.accepts("a1"));
+    }
+
+    @Test
+    void oneOfTwoConcurrentProposalsIsCompletedAndTheOtherHasNoEffect() throws Exception {
+        pair();
+        cutAndAwait();
+        storeProposal("a1", "dr.groups", "g1");
+        storeProposal("b1", "dr.primary", "b");
+        nodes.heal();
+
+        nodes.awaitComplete();
+        for (String node : List.of("a1", "b1")) {
+            assertEquals(List.of("g1"), nodes.configuration(node).groups());
+            assertEquals("a", nodes.configuration(node).primary());
+        }
+    }
+
+    /** Leaves a site as if the link had failed just after an operator's change was accepted. */
+    private void storeProposal(String node, String key, String value) throws Exception {
+        String change =
+                """
+                {"number":1,"site":"%s","kind":"SETTINGS","values":{"%s":"%s"},"step":0}\
+                """
+                        .formatted(node.charAt(0), key, value);
+        SiteConfigurations sites = nodes.node(node).sites();
+        nodes.await(
+                "the proposal",
+                () -> {
+                    SiteConfiguration old = sites.refresh();
+                    Map<String, String> progress = new TreeMap<>(old.progress());
+                    progress.put("CHANGE", change);
+                    return sites.replace(old.withProgress(progress)).isPaired();
+                });
     }
 
     @ParameterizedTest

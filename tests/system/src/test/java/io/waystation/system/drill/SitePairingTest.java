@@ -29,7 +29,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Pairs two clusters on the command line, fails over, and republishes the lost messages. */
+/**
+ * Pairs two running clusters on the command line, changes them, fails over, republishes the lost
+ * messages, and unpairs.
+ */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 @Tag("full")
 @Tag("dr")
@@ -45,20 +48,20 @@ final class SitePairingTest {
                 ThreeNodes west = site(port + 1)) {
             east.start();
             west.start();
-            String token =
-                    administer(
-                            east,
-                            "dr pair --site east --mirror west --mirror-nodes 127.0.0.1:"
-                                    + (port + 1));
+            String token = administer(east, "dr pair --site east --mirror west");
             assertTrue(
                     administer(
                                     west,
                                     "dr join "
                                             + Files.writeString(directory.resolve("token"), token))
                             .contains("west"));
-            west.cluster().restart(NODE, ThreeNodes.LIMIT);
-            east.cluster().restart(NODE, ThreeNodes.LIMIT);
-            awaitLink(east, "mirroring");
+            assertTrue(east.run(NODE, "dr", "progress", "--wait").path("complete").asBoolean());
+            west.run(NODE, "dr", "set", "lag.bytesMax=128MB", "--yes");
+            assertEquals(
+                    128L << 20,
+                    east.query(NODE, "dr", "settings").at("/settings/dr.lag.bytesMax").asLong());
+            assertEquals(
+                    "", east.run(NODE, "dr", "rotate-key", "--yes").path("waitingFor").asText());
             east.run(NODE, "topic", "create", TOPIC);
             awaitLink(east, "mirroring");
             east.run(NODE, "dr", "switchover", "--to=west", "--yes");
@@ -94,6 +97,19 @@ final class SitePairingTest {
             assertTrue(
                     repeated.contains("stored already") && !repeated.contains("stored"),
                     repeated::toString);
+
+            CommandLine.Outcome preview = west.execute(NODE, "dr", "unpair");
+            assertTrue(preview.out().contains("Group g1 continues at site east"), preview::out);
+            assertTrue(preview.err().contains("Nothing was changed"), preview::err);
+            assertEquals("", west.run(NODE, "dr", "unpair", "--yes").path("waitingFor").asText());
+            east.await(
+                    "the end of the pairing",
+                    () ->
+                            east.query(NODE, "dr", "settings")
+                                    .path("state")
+                                    .asText()
+                                    .equals("UNPAIRED"));
+            east.run(NODE, "topic", "create", "after-unpairing");
         }
     }
 
