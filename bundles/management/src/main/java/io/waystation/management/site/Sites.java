@@ -310,9 +310,9 @@ public final class Sites {
         if (reference == null || link == null) {
             throw new ManagementException(
                     ManagementException.Reason.NOT_FOUND,
-                    "No DR link runs on this node. After pairing, restart the node. The link"
-                        + " requires dr.nodes and the dr-link plugin; if both are present, see the"
-                        + " node's log");
+                    "No DR link runs on this node. Pair two sites with 'waystation dr pair'. If"
+                        + " they are paired, check that the dr-link plugin runs, and see the node's"
+                        + " log");
         }
         try {
             return work.apply(link);
