@@ -101,6 +101,10 @@ final class ConsoleNode implements AutoCloseable {
         server.start();
     }
 
+    void kill() {
+        server.kill();
+    }
+
     String setupCode() {
         return setupCode(home());
     }

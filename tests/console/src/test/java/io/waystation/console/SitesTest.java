@@ -1,6 +1,6 @@
 package io.waystation.console;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.drill.LocalSites;
@@ -47,58 +47,100 @@ final class SitesTest {
     @Test
     @CarriesOut(
             view = "Sites",
-            value = {"PAIR_SITES", "SWITCH_OVER"})
-    void pairsTwoSitesWithATokenAndSwitchesOver(TestInfo test) throws Exception {
+            value = {
+                "PAIR_SITES",
+                "CHANGE_SITES",
+                "ROTATE_LINK_KEY",
+                "SWITCH_OVER",
+                "CONTINUE_ALONE",
+                "UNPAIR_SITES"
+            })
+    void pairsChangesAndSeparatesRunningSites(TestInfo test) throws Exception {
         Browser.assumeInstalled();
-        int port = FreePorts.allocate(2);
+        int port = FreePorts.allocate(3);
         try (ConsoleNode east =
                         ConsoleNode.start("dr.port=" + port, "node.id=e1", "node.zone=shanghai");
                 ConsoleNode west =
                         ConsoleNode.start(
                                 "dr.port=" + (port + 1), "node.id=w1", "node.zone=chengdu");
+                ConsoleNode witness =
+                        ConsoleNode.start(
+                                "dr.port=" + (port + 2),
+                                "node.id=x1",
+                                "node.roles=nameserver,console");
                 Browser browser = Browser.open(east.url(), "en-US")) {
+            SitesPage page = new SitesPage(browser);
             ConsoleNode.setUp(browser, east.home());
-            browser.go("/sites");
-            browser.click("#pair-sites");
-            browser.type("#pair-site", "east");
-            browser.type("#pair-mirror", "west");
-            browser.type("#pair-nodes", "127.0.0.1:" + (port + 1));
-            browser.click("#pair-groups vaadin-checkbox");
-            browser.click("#submit");
-            String token = browser.areaText("#pair-token");
+            String token = page.pair("east", "west", "Asynchronous");
+            browser.seeText("#pairing", "Join site west");
+            browser.picture("sites-pairing");
 
             browser.moveTo(west.url());
             ConsoleNode.setUp(browser, west.home());
-            join(browser, token.substring(0, 40));
-            browser.seeText("#pair-token", "not a complete pairing token");
-            join(browser, token);
-            browser.seeNotification("Configured as site west");
-            west.restart(() -> {});
-            east.restart(() -> {});
-            assertTrue(
-                    Files.readString(west.home().resolve("etc/waystation.properties"))
-                            .contains("dr.groups = " + east.brokerGroup()));
+            page.enterToken(token.substring(0, 40));
+            browser.seeText("#preview", "not a complete pairing token");
+            page.enterToken(token);
+            page.submit("The accounts and client users of site east", "Joined as site west");
 
-            browser.moveTo(east.url());
-            ConsoleNode.signIn(browser);
-            browser.go("/sites");
-            browser.seeText("#sites-picture", "Mirroring");
+            visit(browser, east);
+            browser.seeText("#links", "Mirroring");
             browser.seeText("#sites-picture", "Zone chengdu");
-            browser.picture("sites");
-            browser.clickCell("#links", east.brokerGroup());
-            browser.click("#switchover");
-            browser.click("#confirm");
-            browser.seeNotification("Switchover complete");
+            assertFalse(browser.sees(".bar", "Pair with a mirror"));
+            token = requireMirrorAndAddWitness(page, "127.0.0.1:" + (port + 2));
+            browser.moveTo(witness.url());
+            ConsoleNode.setUp(browser, witness.home());
+            page.enterToken(token);
+            browser.click("#as-witness label");
+            page.submit("becomes the witness", "Joined as site witness");
+            browser.seeText("#sites-summary", "is the witness");
+
+            visit(browser, east);
+            browser.seeText("#link-values", "127.0.0.1:" + (port + 2));
+            page.awaitNoChange();
+            page.press("#rotate-link-key");
+            page.submit("trust a new key", "The change is complete");
+            page.awaitLossless();
+            browser.tallPicture("sites");
+            page.press("#switchover");
+            page.confirm("Switchover complete");
             browser.seeText("#links", "west → east");
+            page.awaitLossless();
+
+            witness.kill();
+            west.kill();
+            page.press("#continue-alone");
+            browser.type("#lost-site", "west");
+            page.submit("must be down", "The change");
+            browser.seeText("#links", "east → west");
+            page.press("#unpair");
+            page.submit("continues at site east", "The change is complete");
+            browser.seeText("#sites-summary", "This is a single site");
             AuditRecords.check(test, List.of(east.home()));
+            assertFalse(
+                    Files.readString(east.home().resolve("etc/waystation.properties"))
+                            .contains("\ndr.site"));
         }
     }
 
-    private static void join(Browser browser, String token) {
-        browser.go("/sites");
-        browser.click("#join-sites");
-        browser.typeArea("#pair-token", token);
+    /** Returns the token for the witness. */
+    private static String requireMirrorAndAddWitness(SitesPage page, String witness) {
+        Browser browser = page.browser();
+        page.press("#link-settings");
+        browser.type("#link-leaseMs", "soon");
+        browser.seeText("#preview", "dr.leaseMs");
+        page.press("#link-settings");
+        browser.choose("#link-mode", "Synchronous");
+        browser.type("#link-witness", witness);
+        browser.seeText("#preview", "until the token has been entered");
+        browser.picture("sites-settings");
         browser.click("#submit");
+        return page.takeToken();
+    }
+
+    private static void visit(Browser browser, ConsoleNode node) {
+        browser.moveTo(node.url());
+        ConsoleNode.signIn(browser);
+        browser.go("/sites");
     }
 
     private static void run(Browser browser, String direction, String button, String result) {

@@ -10,7 +10,6 @@ import io.waystation.webapp.ui.Status;
 
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -26,8 +25,7 @@ final class SitesPicture extends Div {
         setWidthFull();
     }
 
-    void show(
-            List<Sites.SiteNode> nodes, List<Sites.Link> links, Function<Sites.Link, String> lag) {
+    void show(List<Sites.SiteNode> nodes, List<Sites.Link> links) {
         removeAll();
         List<String> sites =
                 nodes.stream()
@@ -35,6 +33,7 @@ final class SitesPicture extends Div {
                         .filter(site -> !site.equals(WITNESS))
                         .distinct()
                         .toList();
+        setVisible(!sites.isEmpty());
         if (sites.isEmpty()) {
             return;
         }
@@ -43,11 +42,8 @@ final class SitesPicture extends Div {
         for (Sites.Link link : links) {
             String arrow = link.primary().equals(sites.getFirst()) ? "━━ %s ━━▶" : "◀━━ %s ━━";
             between.add(
-                    new Div(status(link).badge(arrow.formatted(link.group()))),
-                    new Paragraph(
-                            getTranslation("sites.state." + link.state())
-                                    + " · "
-                                    + lag.apply(link)));
+                    new Div(LinkLabels.status(link).badge(arrow.formatted(link.group()))),
+                    new Paragraph(LinkLabels.lag(link)));
         }
         nodes.stream()
                 .filter(node -> node.site().equals(WITNESS))
@@ -85,13 +81,5 @@ final class SitesPicture extends Div {
             line.add(" " + getTranslation("sites.masterOf", String.join(", ", node.masterOf())));
         }
         return line;
-    }
-
-    private static Status status(Sites.Link link) {
-        return switch (link.state()) {
-            case "mirroring" -> link.detail().isEmpty() ? Status.OK : Status.WARNING;
-            case "seeding", "unlinked" -> Status.WARNING;
-            default -> Status.ERROR;
-        };
     }
 }

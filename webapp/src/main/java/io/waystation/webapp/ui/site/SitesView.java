@@ -1,11 +1,16 @@
 package io.waystation.webapp.ui.site;
 
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.Action;
 import io.waystation.management.service.Operator;
+import io.waystation.management.site.PairingProgress;
+import io.waystation.management.site.SiteChanges;
+import io.waystation.management.site.SiteOverview;
+import io.waystation.management.site.SiteOverview.State;
 import io.waystation.management.site.SitePairing;
 import io.waystation.management.site.Sites;
 import io.waystation.webapp.ui.DataGrid;
@@ -14,13 +19,11 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.MenuEntry;
 import io.waystation.webapp.ui.Rows;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
-/**
- * Shows the disaster-recovery link between two sites, and runs pairing, switchover, failover and
- * reseed.
- */
+/** Shows the link between two sites, and offers the actions that its current state allows. */
 @Route(value = "sites", layout = MainLayout.class)
 @MenuEntry(
         section = MenuEntry.Section.DATA,
@@ -30,124 +33,149 @@ import java.util.function.BiConsumer;
 public final class SitesView extends LiveView<SitesView.Snapshot> {
     private static final long serialVersionUID = 1;
 
+    private final Paragraph summary = new Paragraph();
+    private final PairingPanel pairing = new PairingPanel();
+    private final SitesPicture picture = new SitesPicture();
     private final DataGrid<Sites.Link> grid = new DataGrid<>();
     private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
+    private final LinkSettingsPanel settings = new LinkSettingsPanel();
+    private final transient List<Offer> offers = new ArrayList<>();
 
-    private final SitesPicture picture = new SitesPicture();
+    /** What the page displays. */
+    public record Snapshot(
+            SiteOverview overview,
+            PairingProgress pairing,
+            List<Sites.Link> links,
+            List<Sites.SiteNode> nodes) {}
 
-    /** The site links and nodes that the page displays. */
-    public record Snapshot(List<Sites.Link> links, List<Sites.SiteNode> nodes) {}
+    /** A button that is shown to users who may run its action, in the states where it applies. */
+    private record Offer(Button button, Action action, Predicate<SiteOverview> applies) {}
 
     public SitesView() {
         super("sites.title");
         configureGrid();
-        action(SitePairing.PAIR_SITES, "pair-sites", new PairingDialogs(this)::pair);
-        action(SitePairing.PAIR_SITES, "join-sites", new PairingDialogs(this)::join);
-        offer(
-                Sites.SWITCH_OVER,
-                "switchover",
-                (sites, link) -> sites.switchover(link.mirror(), link.group()));
-        action(
-                Sites.FAIL_OVER,
-                "failover",
-                () -> withSelected(links.selectedIn(grid), this::failOver));
-        offer(
-                Sites.RESEED_MIRROR,
-                "reseed",
-                (sites, link) -> sites.reseed(link.mirror(), link.group()));
-        add(new Paragraph(getTranslation("sites.help")), picture, grid);
+        offerPairing();
+        offerProcedures();
+        offerChanges();
+        summary.setId("sites-summary");
+        add(summary, pairing, picture, grid, settings);
     }
 
     private void configureGrid() {
         grid.setId("links");
         grid.setItems(links);
+        grid.setAllRowsVisible(true);
+        grid.addThemeName("wrap-cell-content");
         grid.whenEmpty("sites.none");
-        grid.addColumn(Sites.Link::group).setHeader(getTranslation("overview.group"));
-        grid.addColumn(link -> link.primary() + " → " + link.mirror())
-                .setHeader(getTranslation("sites.direction"));
-        grid.addColumn(link -> getTranslation("sites.state." + link.state()))
-                .setHeader(getTranslation("overview.state"));
-        grid.addColumn(this::lag).setHeader(getTranslation("sites.lag"));
-        grid.addColumn(Sites.Link::detail).setHeader(getTranslation("sites.detail"));
-        autoSizeColumns(grid);
+        grid.text("overview.group", Sites.Link::group).setFlexGrow(0);
+        grid.text("sites.direction", link -> link.primary() + " → " + link.mirror()).setFlexGrow(0);
+        grid.badge("overview.state", LinkLabels::state).setFlexGrow(0);
+        grid.badge("sites.mode", LinkLabels::mode).setFlexGrow(0);
+        grid.badge("sites.loss", LinkLabels::loss).setFlexGrow(0);
+        grid.text("sites.detail", LinkLabels::detail).setAutoWidth(false).setWidth("14rem");
     }
 
-    private String lag(Sites.Link link) {
-        return link.lagBytes() < 0
-                ? "?"
-                : getTranslation(
-                        "sites.lagValue",
-                        link.lagMessages(),
-                        link.lagBytes(),
-                        link.lagSeconds() < 0 ? "?" : link.lagSeconds());
+    private void offerPairing() {
+        PairingDialogs dialogs = new PairingDialogs(this);
+        Action pair = SitePairing.PAIR_SITES;
+        addToBar(
+                offer(pair, "pair-sites", in(State.UNPAIRED), dialogs::pair),
+                offer(pair, "join-sites", in(State.UNPAIRED), dialogs::join),
+                offer(pair, "reissue-token", SitesView::awaitsToken, dialogs::reissue));
     }
 
-    private void offer(Action action, String id, BiConsumer<Sites, Sites.Link> procedure) {
-        action(
-                action,
-                id,
-                () ->
-                        withSelected(
-                                links.selectedIn(grid),
-                                link -> confirmProcedure(id, link, procedure)));
+    private static boolean awaitsToken(SiteOverview overview) {
+        return overview.state() == State.PAIRING || overview.cancellable();
     }
 
-    private void confirmProcedure(
-            String id, Sites.Link link, BiConsumer<Sites, Sites.Link> procedure) {
-        Sites sites = operator().sites();
-        confirm(
-                getTranslation("sites." + id, link.group(), link.mirror()),
-                getTranslation("sites." + id + "Help", link.primary(), lag(link)),
-                () ->
-                        inBackground(
-                                () -> procedure.accept(sites, link),
-                                getTranslation("sites." + id + "Done")));
+    private void offerProcedures() {
+        SiteProcedures procedures =
+                new SiteProcedures(
+                        this, () -> List.copyOf(links.getItems()), () -> links.selectedIn(grid));
+        Predicate<SiteOverview> paired = in(State.PAIRED);
+        addToBar(
+                offer(Sites.SWITCH_OVER, "switchover", paired, procedures::switchOver),
+                offer(Sites.FAIL_OVER, "failover", paired, procedures::failOver),
+                offer(Sites.RESEED_MIRROR, "reseed", paired, procedures::reseed));
     }
 
-    /**
-     * Asks for confirmation and then fails the broker group over. The target is the mirror site,
-     * unless only the primary site has a master for the group.
-     */
-    private void failOver(Sites.Link link) {
-        Sites sites = operator().sites();
-        List<String> running =
-                sites.nodes().stream()
-                        .filter(node -> node.masterOf().contains(link.group()))
-                        .map(Sites.SiteNode::site)
-                        .toList();
-        String site =
-                running.isEmpty() || running.contains(link.mirror())
-                        ? link.mirror()
-                        : running.getFirst();
-        Sites.FailoverPreview preview = sites.previewFailover(site, link.group()).getFirst();
-        confirm(
-                getTranslation("sites.failover", link.group(), site),
-                getTranslation(
-                        "sites.failoverHelp",
-                        site,
-                        figure(preview.position()),
-                        figure(preview.lostMessages())),
-                () ->
-                        inBackground(
-                                () -> sites.failover(site, link.group()),
-                                getTranslation("sites.failoverDone")));
+    private void offerChanges() {
+        ChangeDialogs dialogs = new ChangeDialogs(this);
+        Predicate<SiteOverview> paired = in(State.PAIRED);
+        Action change = SiteChanges.CHANGE_SITES;
+        Action unpair = SiteChanges.UNPAIR_SITES;
+        addToBar(
+                offer(
+                        change,
+                        "group-mode",
+                        paired,
+                        () ->
+                                withSelected(
+                                        links.selectedIn(grid),
+                                        link -> dialogs.changeGroup(link.group()))),
+                offer(
+                        unpair,
+                        "cancel-pairing",
+                        in(State.PAIRING),
+                        () -> dialogs.unpair("cancel-pairing")),
+                offer(
+                        unpair,
+                        "leave-witness",
+                        in(State.WITNESS),
+                        () -> dialogs.unpair("leave-witness")));
+        settings.addButtons(
+                offer(change, "link-settings", paired, dialogs::changeSettings),
+                offer(change, "cancel-change", SiteOverview::cancellable, dialogs::cancelChange),
+                offer(SiteChanges.ROTATE_LINK_KEY, "rotate-link-key", paired, dialogs::rotateKey),
+                offer(SiteChanges.CONTINUE_ALONE, "continue-alone", paired, dialogs::continueAlone),
+                offer(unpair, "unpair", paired, () -> dialogs.unpair("unpair")));
     }
 
-    private String figure(long value) {
-        return value < 0 ? getTranslation("sites.unknown") : Long.toString(value);
+    private static Predicate<SiteOverview> in(State state) {
+        return overview -> overview.state() == state;
+    }
+
+    private Button offer(
+            Action action, String id, Predicate<SiteOverview> applies, Runnable onClick) {
+        Button button = button(id, onClick);
+        button.setVisible(false);
+        offers.add(new Offer(button, action, applies));
+        return button;
     }
 
     @Override
     public Snapshot fetch(Operator operator) {
+        SiteOverview overview = operator.siteChanges().overview();
+        PairingProgress progress = operator.pairing().progress();
         Sites sites = operator.sites();
-        return sites.isLinked()
-                ? new Snapshot(sites.status(), sites.nodes())
-                : new Snapshot(List.of(), List.of());
+        return overview.state() == State.PAIRED && sites.isLinked()
+                ? new Snapshot(overview, progress, sites.status(), sites.nodes())
+                : new Snapshot(overview, progress, List.of(), List.of());
     }
 
     @Override
     public void show(Snapshot snapshot) {
+        SiteOverview overview = snapshot.overview;
+        summary.setText(
+                getTranslation(
+                        "sites.summary." + overview.state(),
+                        overview.site(),
+                        overview.otherSite()));
+        for (Offer offer : offers) {
+            offer.button.setVisible(operator().may(offer.action) && offer.applies.test(overview));
+        }
+        pairing.show(snapshot.pairing, isOutage(snapshot));
+        picture.show(snapshot.nodes, snapshot.links);
         links.show(snapshot.links);
-        picture.show(snapshot.nodes, snapshot.links, this::lag);
+        grid.setVisible(overview.state() == State.PAIRED);
+        settings.show(overview);
+    }
+
+    /**
+     * Returns whether groups that were linked have lost contact, which no pairing step explains.
+     */
+    private static boolean isOutage(Snapshot snapshot) {
+        return snapshot.links.stream()
+                .anyMatch(link -> link.epoch() > 0 && link.state().equals("disconnected"));
     }
 }

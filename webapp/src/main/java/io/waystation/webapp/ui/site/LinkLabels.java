@@ -1,0 +1,74 @@
+package io.waystation.webapp.ui.site;
+
+import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.html.Span;
+
+import io.waystation.management.site.Sites.Link;
+import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.Status;
+
+/** Describes the link of a broker group in the user's language. Needs the session lock. */
+final class LinkLabels {
+    private LinkLabels() {}
+
+    static Status status(Link link) {
+        return switch (link.state()) {
+            case "mirroring" -> link.detail().isEmpty() ? Status.OK : Status.WARNING;
+            case "seeding", "unlinked" -> Status.WARNING;
+            default -> Status.ERROR;
+        };
+    }
+
+    static Span state(Link link) {
+        return status(link).badge(text("state." + link.state()));
+    }
+
+    /** Returns the mode in force. It is a warning if another mode is configured. */
+    static Span mode(Link link) {
+        Status status =
+                switch (link.modeInForce()) {
+                    case "refusing" -> Status.ERROR;
+                    case "unknown" -> Status.NEUTRAL;
+                    default ->
+                            link.modeInForce().equals(link.mode()) ? Status.INFO : Status.WARNING;
+                };
+        boolean isDegraded = link.mode().equals("sync") && link.modeInForce().equals("async");
+        return status.badge(text("mode." + (isDegraded ? "degraded" : link.modeInForce())));
+    }
+
+    /** Returns what a failover now would lose. */
+    static Span loss(Link link) {
+        return switch (link.failoverLoss()) {
+            case "none" -> Status.OK.badge(text("loss.none"));
+            case "some" ->
+                    Status.WARNING.badge(
+                            link.failoverLostMessages() > 0
+                                    ? text(
+                                            "loss.messages",
+                                            Formats.number(link.failoverLostMessages()))
+                                    : text("loss.some"));
+            default -> Status.NEUTRAL.badge(text("loss.unknown"));
+        };
+    }
+
+    static String lag(Link link) {
+        return link.lagBytes() < 0
+                ? text("lagUnknown")
+                : text(
+                        "lagValue",
+                        Formats.number(link.lagMessages()),
+                        Formats.bytes(link.lagBytes()),
+                        Formats.decimal(link.lagSeconds()));
+    }
+
+    static String detail(Link link) {
+        String loss = link.failoverLoss().equals("none") ? "" : link.failoverDetail();
+        return (ErrorMessages.translate(link.detail()) + " " + ErrorMessages.translate(loss))
+                .strip();
+    }
+
+    private static String text(String key, Object... arguments) {
+        return UI.getCurrent().getTranslation("sites." + key, arguments);
+    }
+}
