@@ -12,6 +12,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.store.BackupOrigin;
 import io.waystation.spi.store.BackupSink;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,8 @@ final class BackupRepositoryTest {
     }
 
     @Test
+    @Tag("full")
+    @Tag("recovery")
     void encryptionHidesAllContentAndDetectsTampering() throws IOException {
         Series series = series(CLUSTER, PASSPHRASE);
         ClusterBackup backup =
