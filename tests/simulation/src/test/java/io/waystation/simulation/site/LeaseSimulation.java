@@ -72,6 +72,7 @@ final class LeaseSimulation {
     private final Set<NetworkLink> brokenLinks = new HashSet<>();
     private Voters atPrimary;
     private Voters atMirror;
+    private boolean isPaused;
     private boolean isChangingVoters;
     private boolean isTakeoverSuspended;
     private ModeController.Policy policy = new ModeController.Policy(false, true, 2 * SECOND);
@@ -150,6 +151,18 @@ final class LeaseSimulation {
         return this;
     }
 
+    LeaseSimulation pausePrimary(int seconds) {
+        isPaused = true;
+        runSeconds(seconds);
+        isPaused = false;
+        return this;
+    }
+
+    /** Returns whether the witness regards the link as asynchronous. */
+    boolean isWaived() {
+        return !atPrimary.witness.promise().isSynchronous();
+    }
+
     LeaseSimulation heal() {
         brokenLinks.clear();
         return this;
@@ -222,13 +235,18 @@ final class LeaseSimulation {
     }
 
     private void renew() {
-        master.renew();
+        if (!isPaused) {
+            master.renew();
+        }
         if (deposed != null) {
             deposed.renew();
         }
     }
 
     private void write() {
+        if (isPaused) {
+            return;
+        }
         master.step();
         long next = written + random.nextInt(1, 10);
         boolean isLeased = loop.nowNs() < master.permit.untilNs();

@@ -115,6 +115,14 @@ class SiteLeaseTest {
     }
 
     @Test
+    void aPauseOfThePrimaryDoesNotCountAsALostMirror() {
+        LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).synchronous(true);
+        run.pausePrimary(3).partition(NetworkLink.PRIMARY_MIRROR).runSeconds(1);
+        assertFalse(run.isWaived());
+        assertTrue(run.runSeconds(3).isWaived());
+    }
+
+    @Test
     void aPrimaryThatRefusesWritesCanStillBeReplaced() {
         LeaseSimulation run = new LeaseSimulation(1, Bug.NONE).synchronous(false);
         assertEquals(0, run.partition(NetworkLink.PRIMARY_MIRROR).runSeconds(60).unmirrored());
