@@ -125,7 +125,7 @@ final class LeaseSimulation {
         every(
                 3 * SECOND,
                 () -> {
-                    switch (random.nextInt(8)) {
+                    switch (random.nextInt(9)) {
                         case 0 -> leaseNs = random.nextLong(SECOND, Ballot.LEASE_NS_MAX);
                         // The mirror never hears of this change.
                         case 1 ->
@@ -140,6 +140,7 @@ final class LeaseSimulation {
                                 mirrored = isSyncAtMirror && !isPromoted ? mirrored / 2 : mirrored;
                         case 5 -> replaceWitness();
                         case 6 -> addOrRemoveMirrorNode();
+                        case 7 -> heal();
                         default -> deposed = null;
                     }
                 });

@@ -73,10 +73,17 @@ class SiteLeaseTest {
                         SEEDS,
                         seed -> {
                             LeaseSimulation run = changing(seed, Bug.NONE);
+                            // Whatever state the faults have left, the site is lost at the end.
+                            run.heal()
+                                    .runSeconds((int) (seed % 5))
+                                    .partition(
+                                            NetworkLink.PRIMARY_MIRROR, NetworkLink.PRIMARY_WITNESS)
+                                    .runSeconds(30);
                             assertEquals(Set.of(), run.violations);
                             return run.isPromoted;
                         });
-        assertTrue(Collections.frequency(promotions, true) >= promotions.size() / 10);
+        int promoted = Collections.frequency(promotions, true);
+        assertTrue(promoted >= promotions.size() / 10, promoted + " failovers");
     }
 
     @Tag("full")
